@@ -71,18 +71,14 @@ linters:
       rules:
         # Nothing of the provider's binary may depend on what only tests, the demo and benchmarks need.
         binary:
-          files: ["!$test", "!**/internal/testbed/**", "!**/internal/acctest/**", "!**/internal/tools/**", "!**/internal/demo/**", "!**/benchmarks/**"]
+          files: ["!$test", "!**/internal/testutil/**", "!**/tools/cmd/**"]
           list-mode: lax
           allow: [github.com/twmb/franz-go/pkg/kmsg, github.com/twmb/franz-go/pkg/kerr, github.com/twmb/franz-go/pkg/sasl]
           deny:
-            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/testbed
-              desc: the test bed is for tests, the demo and benchmarks
-            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/acctest
-              desc: helpers of tests are no part of the provider
-            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/tools
-              desc: the repository's tools are no part of the provider
-            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/demo
-              desc: the demo uses the provider from outside
+            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/testutil
+              desc: test support is no part of the provider
+            - pkg: github.com/kafka-layout/terraform-provider-kafka/tools
+              desc: development commands are no part of the provider
             - pkg: github.com/Shopify/toxiproxy
               desc: network faults belong to the test bed
             - pkg: github.com/compose-spec/compose-go
@@ -100,7 +96,7 @@ linters:
 
         # Kafka's protocol stays in two packages.
         kmsg:
-          files: ["!$test", "!**/internal/kafkaapi/**", "!**/internal/testbed/**", "!**/internal/acctest/**", "!**/internal/demo/**", "!**/benchmarks/**"]
+          files: ["!$test", "!**/internal/kafkaapi/**", "!**/internal/testutil/**", "!**/tools/cmd/**"]
           deny:
             - pkg: github.com/twmb/franz-go/pkg/kmsg
               desc: Kafka's messages stay inside internal/kafkaapi; others use its domain types
@@ -123,11 +119,8 @@ linters:
             - "!**/internal/resources/**"
             - "!**/internal/functions/**"
             - "!**/internal/actions/**"
-            - "!**/internal/testbed/**"
-            - "!**/internal/acctest/**"
-            - "!**/internal/tools/**"
-            - "!**/internal/demo/**"
-            - "!**/benchmarks/**"
+            - "!**/internal/testutil/**"
+            - "!**/tools/cmd/**"
           deny:
             - pkg: github.com/hashicorp/terraform-plugin-framework
               desc: framework types stop at internal/resources and internal/provider
@@ -172,11 +165,13 @@ linters:
               desc: only kafkaapi imports transport; it has aliases for the types that others need
         # Requests that share a batch can be anything.
         batching:
-          files: ["**/internal/batching/**"]
+          files: ["**/internal/kafkaapi/batching/**"]
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
               desc: batching imports nothing of ours
             - pkg: github.com/twmb/franz-go
+              desc: batching knows no Kafka client
+            - pkg: github.com/IBM/sarama
               desc: batching knows no Kafka client
 
         # The bottom layer knows nobody above it.
@@ -185,7 +180,6 @@ linters:
           list-mode: lax
           allow:
             - github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi
-            - github.com/kafka-layout/terraform-provider-kafka/internal/batching
             - github.com/kafka-layout/terraform-provider-kafka/internal/poll
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
@@ -200,14 +194,18 @@ linters:
 
         # Certificates, tokens and proxies for connections use kafkaapi's domain types.
         credentials:
-          files: ["**/internal/credentials/**", "!$test"]
+          files: ["**/internal/provider/credentials/**", "!$test"]
           list-mode: lax
           allow:
-            - github.com/kafka-layout/terraform-provider-kafka/internal/credentials
+            - github.com/kafka-layout/terraform-provider-kafka/internal/provider/credentials
             - github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
               desc: credentials uses only kafkaapi's domain types
+            - pkg: github.com/hashicorp/terraform-plugin-framework
+              desc: credentials knows no Terraform
+            - pkg: github.com/hashicorp/terraform-plugin-go
+              desc: credentials knows no Terraform
 
         # The executor of reassignments does not know Terraform.
         reassign:
@@ -244,9 +242,8 @@ linters:
             - "!**/main.go"
             - "!**/internal/provider/**"
             - "!**/internal/export/**"
-            - "!**/internal/acctest/**"
-            - "!**/internal/tools/**"
-            - "!**/benchmarks/**"
+            - "!**/internal/testutil/acctest/**"
+            - "!**/tools/cmd/**"
             - "!$test"
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/provider
@@ -254,7 +251,7 @@ linters:
 
         # The test bed must not lean on what it tests: its clients are kadm and kmsg.
         testbed:
-          files: ["**/internal/testbed/**"]
+          files: ["**/internal/testutil/testbed/**", "**/tools/cmd/testbed/**"]
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi
               desc: a test must not check the provider's client with itself

@@ -19,7 +19,7 @@ PARALLEL ?= 4
 RACE ?= 1
 
 # Below these numbers a full run fails; a run that was narrowed is not held to them.
-MINIMUM := testing/minimum.json
+MINIMUM := test/minimum.json
 narrowed := $(or $(RUN),$(filter-out ./...,$(PKG)))
 minimum  = $(if $(narrowed),,-minimum $(MINIMUM) -require $(1))
 
@@ -34,7 +34,7 @@ export CHECKPOINT_DISABLE := 1
 # Without debug information (-w), linking takes a third less time. Tests wait for brokers, so two
 # cores can run the tests of four packages. The longest packages start first.
 gotest = go test -json -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -ldflags=-w -timeout 40m -p 4 -parallel $(PARALLEL)
-longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic testbed kafkaapi reassign/throttle permissions)
+longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic testutil/testbed kafkaapi reassign/throttle) ./test/permissions
 
 # CLI=tofu runs acceptance tests with OpenTofu, CLI=terraform with Terraform. Without it the first
 # that is installed is used.
@@ -43,7 +43,7 @@ CLI ?=
 # Runs $(2), a go test command, against one cluster that all packages share; $(1) are the kinds that
 # must reach their minimum.
 define on-shared-cluster
-	@variables=$$(go run ./internal/tools/terraform -export -cli "$(CLI)") && eval "$$variables" && \
+	@variables=$$(go run ./tools/cmd/terraform -export -cli "$(CLI)") && eval "$$variables" && \
 	TF_ACC=1 $(BIN)/testreport $(call minimum,$(1)) -- $(BIN)/testbed run -- $(2)
 endef
 
@@ -91,12 +91,12 @@ uninstall: have-go ## Remove the installed provider, so that terraform init asks
 .PHONY: fmt
 fmt: have-go $(EMPTY_TFRC) ## Format Go files, and Terraform files in examples/
 	gofmt -s -w $$(git ls-files -co --exclude-standard '*.go')
-	@if [ -d examples ]; then terraform=$$(go run ./internal/tools/terraform) && "$$terraform" fmt -recursive examples; fi
+	@if [ -d examples ]; then terraform=$$(go run ./tools/cmd/terraform) && "$$terraform" fmt -recursive examples; fi
 
 .PHONY: generate
 generate: have-go $(EMPTY_TFRC) ## Generate the golden schema and docs/
 	@mkdir -p $(BIN) $(dir $(SCHEMA))
-	go run ./internal/tools/schema > $(BIN)/schema.json
+	go run ./tools/cmd/schema > $(BIN)/schema.json
 	cp $(BIN)/schema.json $(SCHEMA)
 	$(call tool,tfplugindocs) generate --provider-name kafka --rendered-provider-name Kafka --providers-schema $(SCHEMA)
 
@@ -128,7 +128,7 @@ lint-workflows: have-go
 
 .PHONY: lint-examples
 lint-examples: have-go $(EMPTY_TFRC)
-	@if [ -d examples ]; then terraform=$$(go run ./internal/tools/terraform) && "$$terraform" fmt -check -diff -recursive examples; fi
+	@if [ -d examples ]; then terraform=$$(go run ./tools/cmd/terraform) && "$$terraform" fmt -check -diff -recursive examples; fi
 
 .PHONY: lint-docs
 lint-docs: have-go $(EMPTY_TFRC)
@@ -137,7 +137,7 @@ lint-docs: have-go $(EMPTY_TFRC)
 # Links in templates/ are relative to docs/, where they are checked.
 .PHONY: lint-links
 lint-links: have-go
-	@go run ./internal/tools/links $(filter-out templates/%,$(wildcard $(shell git ls-files -co --exclude-standard -- '*.md')))
+	@go run ./tools/cmd/links $(filter-out templates/%,$(wildcard $(shell git ls-files -co --exclude-standard -- '*.md')))
 
 # docs/ has the templates and the schema descriptions. Delete a line of tools/vale/unchecked when
 # its files have no findings. mistakes.md has one mistake in each paragraph, for each rule: if Vale
@@ -148,7 +148,7 @@ mistakes := tools/vale/mistakes.md
 .PHONY: lint-prose
 lint-prose: have-go ## Check the English of docs, comments and messages (narrow with prose="FILE...")
 	@rm -rf $(BIN)/messages && mkdir -p $(BIN)/messages
-	$(if $(filter %.go,$(prose)),@go run ./internal/tools/messages -out $(BIN)/messages $(filter %.go,$(prose)))
+	$(if $(filter %.go,$(prose)),@go run ./tools/cmd/messages -out $(BIN)/messages $(filter %.go,$(prose)))
 	@$(call tool,vale) $(filter-out $(mistakes),$(prose)) $(BIN)/messages
 	@found=$$($(call tool,vale) --no-exit --output=line $(mistakes) | cut -d: -f2 | sort -u | wc -l); \
 	if [ "$$found" -ne "$$(grep -c . $(mistakes))" ]; then echo "Vale finds only $$found mistakes in $(mistakes)"; exit 1; fi
@@ -180,7 +180,7 @@ test-unit: have-test-tools $(EMPTY_TFRC) $(BIN)/testreport ## All tests but the 
 	@$(BIN)/testreport $(call minimum,unit) -- $(gotest) $(if $(RUN),-run '$(RUN)') -skip '^TestAcc' $(PKG)
 
 # Packages without acceptance tests need not be linked.
-accepting = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func TestAcc' ./internal)))
+accepting = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func TestAcc' ./internal ./test ./tools/cmd)))
 
 .PHONY: testacc
 testacc: have-test-tools $(EMPTY_TFRC) $(BIN)/testreport $(BIN)/testbed ## Acceptance tests only (narrow with PKG and RUN; CLI=tofu for OpenTofu)
@@ -189,7 +189,7 @@ testacc: have-test-tools $(EMPTY_TFRC) $(BIN)/testreport $(BIN)/testbed ## Accep
 # The CLI is installed first, because the tests may have no network.
 .PHONY: testacc-docker
 testacc-docker: have-test-tools ## Acceptance tests on brokers in Docker; as root, with a temporary engine if none runs
-	@go run ./internal/tools/terraform -cli "$(CLI)" > /dev/null
+	@go run ./tools/cmd/terraform -cli "$(CLI)" > /dev/null
 	@tools/with-docker.sh $(MAKE) --no-print-directory testacc
 
 # 1 for all versions of Kafka, or one of them: make test-compat COMPAT=3.0.2.
@@ -199,7 +199,7 @@ COMPAT ?= 1
 # only.
 .PHONY: test-compat
 test-compat: have-jvm ## The config suites on Kafka 4.4, 4.0, 3.9, 3.0 and 2.2, KRaft and ZooKeeper, and a table of the outcomes
-	@cd internal/compat && COMPAT='$(COMPAT)' go test -count=1 -timeout 60m -run '^TestCompat$$'
+	@cd test/compat && COMPAT='$(COMPAT)' go test -count=1 -timeout 60m -run '^TestCompat$$'
 
 # The seed of a failed run is in its name: make test-faults RUNS=1 CLI_RUNS=0 SEED=42.
 RUNS     ?= 500
@@ -208,12 +208,12 @@ SEED     ?= 1
 
 .PHONY: test-faults
 test-faults: have-jvm $(EMPTY_TFRC) ## Random runs with network faults, and a killed provider between any two requests (RUNS, CLI_RUNS, SEED)
-	@variables=$$(go run ./internal/tools/terraform -export -cli "$(CLI)") && eval "$$variables" && cd internal/faults && \
+	@variables=$$(go run ./tools/cmd/terraform -export -cli "$(CLI)") && eval "$$variables" && cd test/faults && \
 	TF_ACC=1 FAULTS_RUNS=$(RUNS) FAULTS_CLI_RUNS=$(CLI_RUNS) FAULTS_SEED=$(SEED) go test -count=1 -v -timeout 6h -parallel 12 | grep --line-buffered -v '^=== '
 
 .PHONY: test-faults-quick
 test-faults-quick: have-jvm $(BIN)/testreport ## Four random runs with ACLs and throttles, and a broker that shuts down (SEED)
-	@FAULTS_RUNS=4 FAULTS_SEED=$(SEED) $(BIN)/testreport -- $(gotest) ./internal/faults \
+	@FAULTS_RUNS=4 FAULTS_SEED=$(SEED) $(BIN)/testreport -- $(gotest) ./test/faults \
 	  -run '^TestRandomRuns$$|^TestBrokerFaults$$/^a_broker_shuts_down$$'
 
 FUZZTIME ?= 60s
@@ -228,19 +228,19 @@ fuzz: have-go ## Run each fuzz target for FUZZTIME. Go keeps an input that fails
 # and leaves its child.
 .PHONY: $(BIN)/testreport $(BIN)/testbed
 $(BIN)/testreport: have-go
-	@go build -o $@ ./internal/tools/testreport
+	@go build -o $@ ./tools/cmd/testreport
 $(BIN)/testbed: have-go
-	@go build -o $@ ./internal/testbed/cmd/testbed
+	@go build -o $@ ./tools/cmd/testbed
 
 comma := ,
 
 ##@ Measurements
 
-bench = @terraform=$$(go run ./internal/tools/terraform) && TF_ACC_TERRAFORM_PATH="$$terraform" go run ./benchmarks/bench
+bench = @terraform=$$(go run ./tools/cmd/terraform) && TF_ACC_TERRAFORM_PATH="$$terraform" go run ./tools/cmd/bench
 
 .PHONY: bench
 bench: have-jvm $(EMPTY_TFRC) ## Measure plan, apply and destroy beside a provider that does nothing; half an hour on two cores
-	$(bench) -preset full -json benchmarks/figures.json -markdown benchmarks/figures.md
+	$(bench) -preset full -json tools/cmd/bench/figures.json -markdown tools/cmd/bench/figures.md
 
 .PHONY: bench-quick
 bench-quick: have-jvm $(EMPTY_TFRC) ## The same for a few topics, once: that the measurement still works
@@ -251,7 +251,7 @@ bench-quick: have-jvm $(EMPTY_TFRC) ## The same for a few topics, once: that the
 .PHONY: demo
 demo: ## Three real brokers, a plan, an apply, a drift and its repair, in under three minutes
 	@jvm="java mvn"; { ! command -v java && docker info; } > /dev/null 2>&1 && jvm=""; tools/install-missing.sh go $$jvm
-	@go build -o $(BIN)/demo ./internal/demo && exec $(BIN)/demo $(DEMO)
+	@go build -o $(BIN)/demo ./tools/cmd/demo && exec $(BIN)/demo $(DEMO)
 
 .PHONY: demo-recording
 demo-recording: DEMO = -record
@@ -282,7 +282,7 @@ release-compare: release-dry-run ## Build the release files again from another d
 
 .PHONY: release-test
 release-test: release-dry-run ## Install the dry run's zip through a filesystem mirror and plan with it on real brokers
-	@$(MAKE) --no-print-directory testacc PKG=./internal/acctest/cli RUN=TestAccInstallFromMirror
+	@$(MAKE) --no-print-directory testacc PKG=./internal/testutil/acctest/cli RUN=TestAccInstallFromMirror
 
 # What targets need. As root on Debian and Ubuntu it is installed, elsewhere one line names what is
 # missing.

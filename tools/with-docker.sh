@@ -97,7 +97,7 @@ unshare --net --mount true || not_run "no engine answers, and this machine allow
 
 tools/install-missing.sh go java mvn ip
 go mod download
-class_path=$(go run ./internal/testbed/cmd/testbed jars)
+class_path=$(go run ./tools/cmd/testbed jars)
 
 # Not in /tmp, which the containers mount.
 dir=$(mktemp -d /var/tmp/kafka-testbed-engine-XXXXXX)

@@ -5,7 +5,7 @@ package export_test
 import (
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/function"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/functions"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // TestAccFunctions_examples applies the example of each function. The second plan is empty.

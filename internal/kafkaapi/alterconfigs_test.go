@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 	"pgregory.net/rapid"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // storedSet returns the configs that are set on a topic, read with another client at one broker.

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/batching"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 

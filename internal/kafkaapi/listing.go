@@ -8,7 +8,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/batching"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 

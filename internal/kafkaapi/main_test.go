@@ -28,7 +28,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 func TestMain(m *testing.M) { testbed.Main(m) }
@@ -42,7 +42,7 @@ func newTestClient(t *testing.T, opts Options) *Client {
 		_ = c.Close()
 		goleak.VerifyNone(t, before,
 			// A recorder that listens again outlives the client.
-			goleak.IgnoreAnyFunction("github.com/kafka-layout/terraform-provider-kafka/internal/testbed.(*brokerProxy).accept"))
+			goleak.IgnoreAnyFunction("github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed.(*brokerProxy).accept"))
 	})
 	return c
 }

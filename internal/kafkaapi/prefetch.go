@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/batching"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 )
 
 const (

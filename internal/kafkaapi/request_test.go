@@ -18,7 +18,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 func TestAReadIsRepeatedWhenTheConnectionBreaks(t *testing.T) {

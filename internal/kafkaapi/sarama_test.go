@@ -24,9 +24,9 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/listeners"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/oauth"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/oauth"
 )
 
 // spy is a dialer that notes who writes the requests.

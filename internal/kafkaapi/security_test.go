@@ -19,10 +19,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/certs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/listeners"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/oauth"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/certs"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/oauth"
 )
 
 // Each listener accepts the right credentials, and the error for wrong ones names the setting to

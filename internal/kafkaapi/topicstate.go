@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/batching"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 )
 
 // TopicState is a topic with its reassignments and throttles.

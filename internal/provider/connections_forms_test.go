@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/certs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/listeners"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/certs"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
 )
 
 // Provider blocks and environment variables of Mongey/kafka connect unchanged.

@@ -22,12 +22,12 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 	"github.com/youmark/pkcs8"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/listeners"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/oauth"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/proxies"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/oauth"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/proxies"
 )
 
 // The provider connects to listeners with each kind of TLS and SASL, and its errors and logs show

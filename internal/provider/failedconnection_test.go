@@ -10,10 +10,10 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed/proxies"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/proxies"
 )
 
 // nowhere is an address without a listener.

@@ -11,9 +11,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // openFiles returns the number of open files and connections of this process.

@@ -5,7 +5,7 @@ package provider_test
 import (
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // TestMain stops the cluster that the tests of this package share.

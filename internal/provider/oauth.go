@@ -13,8 +13,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/credentials"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/provider/credentials"
 )
 
 // missingToken returns the error for OAUTHBEARER without a source of tokens.

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/credentials"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/provider/credentials"
 )
 
 // This file translates the provider block and the environment variables of Mongey/kafka and

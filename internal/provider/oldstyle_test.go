@@ -129,7 +129,7 @@ func TestOldStyleMessages(t *testing.T) {
 }
 
 func TestOldStyleAddsToTheCAsOfTheSystem(t *testing.T) {
-	const ca = "../credentials/testdata/ec-certificate.pem"
+	const ca = "credentials/testdata/ec-certificate.pem"
 	flat, _ := optionsOf(t, `"ca_cert": "`+ca+`"`, "")
 	own, _ := optionsOf(t, `"tls_enabled": true`, "KAFKA_TLS_CA_CERTIFICATE="+ca)
 

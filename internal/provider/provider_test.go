@@ -8,8 +8,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 type values = acctest.Values

@@ -15,7 +15,7 @@ import (
 	"github.com/zclconf/go-cty/cty"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/tools/schemajson"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/schemajson"
 )
 
 // Nothing of the released schema disappears, changes its type or becomes required.

@@ -14,7 +14,7 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/net/proxy"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/batching"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 )
 
 // Defaults of Options.

@@ -5,7 +5,7 @@ package throttle_test
 import (
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // own is the cluster of this package's tests, which set rates on its brokers. The tests run one

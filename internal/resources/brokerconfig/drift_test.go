@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 func TestConfigAddedOutsideTerraformIsResetOnThatBrokerOnly(t *testing.T) {

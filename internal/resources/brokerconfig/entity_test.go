@@ -5,7 +5,7 @@ package brokerconfig_test
 import (
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // The configs of the old entity are reset, and those of the new one are set.

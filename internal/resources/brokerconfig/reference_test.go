@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // Brokers look for the config providers of references (KIP-297) among the same configs. The keys of

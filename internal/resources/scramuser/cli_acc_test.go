@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 func base64Of(secret []byte) string { return base64.StdEncoding.EncodeToString(secret) }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 )
 
 func TestDeletableTopicIsDeletedWithAWarning(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 )
 
 func TestAccTopic_moved(t *testing.T) {

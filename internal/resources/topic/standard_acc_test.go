@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/testcase"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/testcase"
 )
 
 // One update changes partitions, replicas and configs. Drift is a changed config, then a deleted topic.

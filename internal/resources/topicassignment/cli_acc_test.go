@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 )
 
 // Terraform itself: an import block with a change in one saved plan, an empty second plan, fewer

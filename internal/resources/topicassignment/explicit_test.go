@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 func mapsEqual(a, b any) bool { return reflect.DeepEqual(a, b) }

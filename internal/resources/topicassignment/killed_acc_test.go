@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 )
 
 // resourceBlock returns the HCL of an assignment.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // A broker that is removed from placement gives its replicas to others, and nothing else moves. One

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/testcase"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/testcase"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // The create moves replicas, the update also adds a partition, and the destroy keeps the replicas.

@@ -5,7 +5,7 @@ package topicassignment_test
 import (
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 func TestRatesOfADeletedTopicAreNamed(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // The plan names the undeclared configs that a create resets. After the apply, the topic has

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // A change, reset or destroy after which brokers may delete data causes a warning with the values

@@ -5,7 +5,7 @@ package topicconfig_test
 import (
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // TestMain runs the tests and stops the cluster that they share.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest/cli"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // An element of an existing resource is unknown at plan and null at apply. Terraform rejects the

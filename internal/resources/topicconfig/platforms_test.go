@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // Some services report inherited configs as set on the topic. The provider shows them as undeclared

@@ -5,7 +5,7 @@ package topicconfig_test
 import (
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // spellings has values as a user may write them, and as a broker returns them.

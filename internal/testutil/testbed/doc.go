@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: MPL-2.0
+
+// Package testbed starts real Kafka brokers for tests, the demo and benchmarks.
+//
+// The brokers run on the local JVM, with JAR files from Maven, or in containers ([StartDocker]).
+// files/compose.yaml has their settings. Most tests use the cluster that all tests share ([Shared]). Tests
+// that stop brokers or change cluster settings start their own one ([Own]). [Record] starts a proxy
+// that understands the Kafka protocol: it counts requests, and can drop or replace responses.
+//
+// [Options] set the Kafka version (down to 2.2 with ZooKeeper), and add brokers, a separate
+// controller, listeners with TLS (package certs creates their keystores) or SASL (package oauth
+// issues tokens, [StartKDC] Kerberos tickets), an authorizer, properties and network proxies.
+//
+// The package needs Linux or macOS, Java 17 or later, and Maven. The provider must not import it.
+package testbed

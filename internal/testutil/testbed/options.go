@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package testbed
+
+import "fmt"
+
+// DefaultVersion is the default Kafka version.
+const DefaultVersion = "4.4.0"
+
+// Options are the options of a cluster. The zero value has three nodes with [DefaultVersion], each
+// a broker and controller, in three racks.
+type Options struct {
+	// Version is the Kafka version, for example "4.0.0".
+	Version string
+	// Mode is KRaft by default. Kafka before 4.0 also supports ZooKeeper, with one ZooKeeper server
+	// as node 100.
+	Mode Mode
+	// Brokers is the number of brokers. Default: 3. Brokers 1, 4, 7 are in rack-a, brokers 2, 5, 8
+	// in rack-b, and so on.
+	Brokers int
+	// Racks are the racks of brokers 1, 2, 3 and so on. Use [NoRack] for none. Missing and empty
+	// ones have the default.
+	Racks []string
+	// SeparateControllers adds a controller, node 100, that is not a broker.
+	SeparateControllers bool
+	// ServerProperties are set on every node, keyed by name. They override those of compose.yaml.
+	ServerProperties map[string]string
+	// Policy enables the AlterConfigPolicy in files/policy.
+	Policy bool
+	// Proxied adds a network proxy (toxiproxy) in front of the client listener of each broker. The
+	// brokers advertise the proxy.
+	Proxied bool
+	// Listeners are additional listeners of every broker.
+	Listeners []Listener
+	// Authorizer enables Kafka's StandardAuthorizer. Users of Listeners need [Cluster.Grant].
+	// Clients of the plaintext listeners have all permissions.
+	Authorizer bool
+	// Ports are the local client ports of brokers 1, 2, 3 and so on. A missing or zero port means
+	// any free port.
+	Ports []int
+}
+
+func (o Options) withDefaults() (Options, error) {
+	if o.Version == "" {
+		o.Version = DefaultVersion
+	}
+	if o.Mode == "" {
+		o.Mode = KRaft
+	}
+	if o.Brokers == 0 {
+		o.Brokers = composeNodes
+	}
+	if o.Brokers < 0 {
+		return o, fmt.Errorf("a cluster of %d brokers cannot be started", o.Brokers)
+	}
+	if len(o.Ports) > o.Brokers {
+		return o, fmt.Errorf("%d client ports for %d brokers", len(o.Ports), o.Brokers)
+	}
+	if len(o.Racks) > o.Brokers {
+		return o, fmt.Errorf("%d racks for %d brokers", len(o.Racks), o.Brokers)
+	}
+	if err := o.checkListeners(); err != nil {
+		return o, err
+	}
+	if err := o.checkVersion(); err != nil {
+		return o, err
+	}
+	return o, nil
+}

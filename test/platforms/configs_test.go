@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package platforms_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
+
+// The timeout of the update is 24 hours. If the provider waited for it, the interrupt would end the apply.
+func TestDroppedConfigEndsTheUpdate(t *testing.T) {
+	h := newHarness(t, testbed.Redpanda)
+	r := h.Create("kafka_topic", h.declare(configs{}))
+
+	p := h.Plan(r, h.declare(configs{"min.insync.replicas": "1"}))
+	p.Diagnostics.Expect(t, "may ignore", "min.insync.replicas")
+
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	defer time.AfterFunc(time.Minute, interrupt).Stop()
+	h.Context = ctx
+	h.ApplyPlan(p).One(t).Expect(t, `min.insync.replicas is not set although "1" was written`, "remove it from the configuration")
+	r.ExpectState(t, "config", configs{})
+}
+
+func TestDroppedConfigOfANewTopicIsNamed(t *testing.T) {
+	h := newHarness(t, testbed.Redpanda)
+	declared := configs{"segment.jitter.ms": "3600000", "retention.ms": "604800001"}
+	standalone := values{"topic": h.topic, "config": declared}
+	h.Plan(h.Resource("kafka_topic_config"), standalone).Diagnostics.Expect(t, "may ignore", "segment.jitter.ms")
+
+	p := h.Plan(h.Resource("kafka_topic"), h.declare(declared))
+	p.Diagnostics.Expect(t, "may ignore", "segment.jitter.ms")
+	h.ApplyPlan(p).Warnings().Expect(t, "may ignore", "segment.jitter.ms", "The topic was created")
+
+	h.Plan(h.Resource("kafka_topic_config"), standalone).Diagnostics.Expect(t, "may ignore", "segment.jitter.ms")
+}
+
+func TestConfigThatIsReportedAsDefaultSettles(t *testing.T) {
+	for _, action := range []acctest.Action{acctest.Create, acctest.Update} {
+		t.Run(string(action), func(t *testing.T) {
+			h := newHarness(t, testbed.Redpanda)
+			r := h.Resource("kafka_topic")
+			if action == acctest.Update {
+				h.SetUp(r, h.declare(configs{"compression.type": "zstd"}))
+			}
+
+			config := h.declare(configs{"compression.type": "producer"}).With("timeouts", values{"update": "1m"})
+			h.Apply(r, config).None(t)
+			h.Empty(r, config)
+			h.Empty(r, config) // from the state that the first refresh wrote
+
+			h.ChangeConfigs(acctest.Topic(h.topic), acctest.Change{"compression.type": "gzip"})
+			h.Plan(r, config).Expect(t, acctest.Update, "config", configs{"compression.type": "producer"})
+		})
+	}
+}
+
+func TestAddedConfigStays(t *testing.T) {
+	for _, c := range []struct {
+		platform   testbed.Platform
+		key, value string
+	}{
+		{testbed.AutoMQ, "min.insync.replicas", "1"},
+		{testbed.MSKServerless, "segment.bytes", "134217728"},
+	} {
+		t.Run(c.platform.Name+"/kafka_topic", func(t *testing.T) {
+			h := newHarness(t, c.platform)
+			r := h.Resource("kafka_topic")
+			for _, compression := range []string{"zstd", "gzip"} {
+				config := h.declare(configs{"compression.type": compression})
+				h.Apply(r, config).None(t)
+				h.ExpectConfigs(acctest.Topic(h.topic), configs{"compression.type": compression, c.key: c.value})
+				h.Empty(r, config)
+			}
+
+			t.Log("A config that is set later is still drift.")
+			h.ChangeConfigs(acctest.Topic(h.topic), acctest.Change{"flush.ms": "9000"})
+			h.Apply(r, h.declare(configs{})).None(t)
+			h.ExpectConfigs(acctest.Topic(h.topic), configs{c.key: c.value})
+		})
+
+		t.Run(c.platform.Name+"/kafka_topic_config in the same apply", func(t *testing.T) {
+			h := newHarness(t, c.platform)
+			all := []*acctest.Resource{h.Resource("kafka_topic"), h.Resource("kafka_topic_config")}
+			wanted := []values{{"name": h.topic}, {"topic": h.topic, "config": configs{"compression.type": "zstd"}}}
+			h.ApplyTogether(all, wanted, []int{0, 1}, []int{0, 1})
+			h.Empty(all[1], wanted[1])
+
+			h.Destroy(all[1])
+			h.ExpectConfigs(acctest.Topic(h.topic), configs{c.key: c.value})
+		})
+	}
+}
+
+func TestLockedConfigHasARemedy(t *testing.T) {
+	h := newHarness(t, testbed.MSKServerless)
+	h.Cluster.CreateTopic(t, h.topic, 1, 3, configs{"segment.bytes": "134217728", "cleanup.policy": "delete"})
+	declared := configs{"cleanup.policy": "delete", "compression.type": "zstd"}
+
+	imported := h.Resource("kafka_topic")
+	h.Walk().Import(imported, h.topic).NoErrors(t)
+	h.Plan(imported, h.declare(declared)).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)
+	h.Apply(imported, h.declare(declared).With("unmanaged_keys", []string{"segment.bytes"})).None(t)
+
+	r, config := h.Resource("kafka_topic_config"), values{"topic": h.topic, "config": declared}
+	h.Plan(r, config).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)
+	config = config.With("unmanaged_keys", []string{"segment.bytes"})
+	h.Apply(r, config).None(t)
+
+	h.Plan(r, config.With("config", configs{})).Diagnostics.One(t).Expect(t, `"cleanup.policy"`, "declare it again")
+	h.Plan(r, nil).Diagnostics.One(t).Expect(t, `on_destroy = "keep"`)
+}

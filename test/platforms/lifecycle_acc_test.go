@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package platforms_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
+
+// limits has a part of the expected error for each change that a platform cannot make.
+type limits struct {
+	// twoReplicas is a new topic with two replicas, oneReplica a reassignment from three replicas to one.
+	twoReplicas, oneReplica failure
+	// segmentBytes is an update that sets segment.bytes.
+	segmentBytes          failure
+	acl, quota, scramUser failure
+}
+
+// failure is an error of the plan, or of the apply if no response reveals the limit before a write.
+type failure struct{ plan, apply string }
+
+var unsupported = failure{plan: "support"}
+
+var limitsOf = map[string]limits{
+	testbed.Aiven.Name:  {acl: failure{apply: "ACL"}},
+	testbed.AutoMQ.Name: {twoReplicas: failure{plan: "replication_factor"}},
+	testbed.ConfluentCloud.Name: {
+		twoReplicas: failure{plan: "must be 3"},
+		oneReplica:  failure{apply: "CLUSTER_AUTHORIZATION_FAILED"},
+	},
+	testbed.EventHubs.Name:          {acl: unsupported, quota: unsupported, scramUser: unsupported},
+	testbed.GoogleManagedKafka.Name: {segmentBytes: failure{plan: "segment.bytes"}},
+	testbed.MSKServerless.Name:      {oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, acl: unsupported},
+	testbed.Redpanda.Name:           {twoReplicas: failure{plan: "odd number"}, scramUser: unsupported},
+	testbed.WarpStream.Name:         {oneReplica: unsupported, quota: unsupported, scramUser: unsupported},
+}
+
+// On each platform, a topic and its ACL go through their life cycle, and unsupported changes fail with the reason.
+func TestAccLifeCycle(t *testing.T) {
+	for _, platform := range testbed.Platforms {
+		t.Run(platform.Name, func(t *testing.T) {
+			h, cannot := newHarness(t, platform), limitsOf[platform.Name]
+			topic := h.Resource("kafka_topic")
+			config := h.declare(configs{"retention.ms": "604800001"})
+			h.expectFailure(t, topic, config.With("replication_factor", 2), cannot.twoReplicas)
+
+			if cannot.oneReplica != (failure{}) {
+				config["replication_factor"] = 3
+			}
+			h.settle(t, topic, config)
+
+			config = config.With("config", configs{"retention.ms": "604800002"})
+			h.settle(t, topic, config)
+			if got := h.Configs(acctest.Topic(h.topic))["retention.ms"]; got != "604800002" {
+				t.Errorf("retention.ms is %q after the update", got)
+			}
+
+			config = config.With("partitions", 3)
+			h.settle(t, topic, config)
+			h.Cluster.WaitTopic(t, h.topic, 3)
+
+			acl, exported := h.Resource("kafka_acl"), 1
+			h.expectFailure(t, acl, h.acl(), cannot.acl)
+			if cannot.acl == (failure{}) {
+				h.settle(t, acl, h.acl())
+				h.expectACLs(t, 1)
+				exported++
+			}
+			h.expectExport(t, exported)
+
+			quota := values{"entity": values{"user": h.topic}, "config": values{"producer_byte_rate": 1_000_000}}
+			user := values{"username": h.topic, "scram_mechanism": "SCRAM-SHA-512", "password": acctest.SecretPrefix + "password"}
+			h.expectFailure(t, h.Resource("kafka_quota"), quota, cannot.quota)
+			h.expectFailure(t, h.Resource("kafka_user_scram_credential"), user, cannot.scramUser)
+			h.expectFailure(t, topic, config.With("config", configs{"segment.bytes": "268435456"}), cannot.segmentBytes)
+			h.expectFailure(t, topic, config.With("replication_factor", 1), cannot.oneReplica)
+
+			if acl.Exists() {
+				h.Destroy(acl)
+			}
+			h.expectACLs(t, 0)
+			h.Destroy(topic)
+			h.expectNoTopic(t)
+		})
+	}
+}
+
+// acl returns the configuration of an ACL for the topic. Its principal has the form of a service account.
+func (h harness) acl() values {
+	return values{
+		"acl_principal":       "User:sa-reader",
+		"acl_operation":       "Read",
+		"acl_permission_type": "Allow",
+		"resource_type":       "Topic",
+		"resource_name":       h.topic,
+	}
+}
+
+// plan fails the test if the plan writes.
+func (h harness) plan(t *testing.T, r *acctest.Resource, config values) *acctest.Plan {
+	t.Helper()
+	h.Requests.Reset()
+	p := h.Plan(r, config)
+	if writes := h.Requests.Writes(); len(writes) > 0 {
+		t.Errorf("The plan wrote: %v", writes)
+	}
+	return p
+}
+
+// settle applies a configuration. The next plan must be empty.
+func (h harness) settle(t *testing.T, r *acctest.Resource, config values) {
+	t.Helper()
+	p := h.plan(t, r, config)
+	p.Diagnostics.NoErrors(t)
+	h.ApplyPlan(p).NoErrors(t)
+	h.Empty(r, config)
+}
+
+// expectFailure tries a change if the platform is expected to reject it.
+func (h harness) expectFailure(t *testing.T, r *acctest.Resource, config values, want failure) {
+	t.Helper()
+	switch {
+	case want.plan != "":
+		h.plan(t, r, config).Diagnostics.Errors().Expect(t, want.plan)
+	case want.apply != "":
+		h.ApplyPlan(h.plan(t, r, config)).Errors().Expect(t, want.apply)
+	}
+}
+
+// expectExport exports all objects with the name of the topic. A plan must import them and change nothing.
+func (h harness) expectExport(t *testing.T, resources int) {
+	t.Helper()
+	w, servers := cli.New(t), strings.Join(h.Requests.BootstrapServers(), ",")
+	w.Setenv("KAFKA_BOOTSTRAP_SERVERS", servers)
+
+	export := exec.CommandContext(t.Context(), cli.Provider(t), "export", "-dir", w.Path("."), "-name-regex", h.topic)
+	export.Env = append(os.Environ(), "KAFKA_BOOTSTRAP_SERVERS="+servers)
+	if output, err := export.CombinedOutput(); err != nil {
+		t.Errorf("export: %v\n%s", err, output)
+	}
+
+	plan := w.Run("plan").Succeeds().Says(fmt.Sprintf("Plan: %d to import, 0 to add, 0 to change, 0 to destroy.", resources))
+	if resources > 1 {
+		plan.Says("User:sa-reader")
+	}
+}
+
+// expectACLs counts the ACLs of the topic without the proxy.
+func (h harness) expectACLs(t *testing.T, want int) {
+	t.Helper()
+	request := kmsg.DescribeACLsRequest{
+		ResourceType:        kmsg.ACLResourceTypeTopic,
+		ResourceName:        &h.topic,
+		ResourcePatternType: kmsg.ACLResourcePatternTypeLiteral,
+		Operation:           kmsg.ACLOperationAny,
+		PermissionType:      kmsg.ACLPermissionTypeAny,
+	}
+	response, err := request.RequestWith(t.Context(), h.Client)
+	if err != nil || response.ErrorCode != 0 || len(response.Resources) != want {
+		t.Errorf("The ACLs are %+v (%v), want %d", response, err, want)
+	}
+}
+
+// expectNoTopic asks broker 1 without the proxy. It is the only broker that all profiles show.
+func (h harness) expectNoTopic(t *testing.T) {
+	t.Helper()
+	request := kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: &h.topic}}}
+	response, err := request.RequestWith(t.Context(), h.Client.Broker(1))
+	if err != nil || len(response.Topics[0].Partitions) > 0 {
+		t.Errorf("After the destroy, the metadata is %+v (%v)", response, err)
+	}
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package main
+
+import (
+	"os"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
+
+// root is the root of the repository.
+const root = "../../.."
+
+// TestMain stops the cluster that the tests of this package share.
+func TestMain(m *testing.M) { testbed.Main(m) }
+
+// installedCLI returns the Terraform CLI.
+func installedCLI(t *testing.T) terraformcli.CLI {
+	t.Helper()
+	found, err := terraformcli.Find(t.Context(), "", func(line string) { t.Log(line) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+// executable writes a shell script and returns its path.
+func executable(t *testing.T, script string) string {
+	t.Helper()
+	path := t.TempDir() + "/cli"
+	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+script), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
