@@ -62,19 +62,6 @@ func ACLResourceTypes() []string { return named(aclResourceTypes) }
 // ACLPatterns returns the names of all pattern types.
 func ACLPatterns() []string { return named(aclPatterns) }
 
-// ACLOperationsOf returns the operations that Kafka checks for a resource type besides "All"
-// (AclEntry.supportedOperations), nil for an unknown type.
-func ACLOperationsOf(resourceType string) []string {
-	return map[string][]string{
-		"Topic":           {"Read", "Write", "Create", "Describe", "Delete", "Alter", "DescribeConfigs", "AlterConfigs"},
-		"Group":           {"Read", "Describe", "Delete", "DescribeConfigs", "AlterConfigs"},
-		"Cluster":         {"Create", "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "Alter", "Describe"},
-		"TransactionalID": {"Describe", "Write", "TwoPhaseCommit"},
-		"DelegationToken": {"Describe"},
-		"User":            {"CreateTokens", "DescribeTokens"},
-	}[resourceType]
-}
-
 func named(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
 }

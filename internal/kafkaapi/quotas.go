@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -91,17 +90,6 @@ func (e QuotaEntity) String() string {
 		parts = append(parts, string(c.EntityType)+"="+*e.Part(string(c.EntityType)))
 	}
 	return strings.Join(parts, ",")
-}
-
-var quotaEntityText = regexp.MustCompile(`(?s)^(?:user=(.+?)(?:,client-id=(.+))?|client-id=(.+)|ip=(.+))$`)
-
-// ParseQuotaEntity is the inverse of String. It returns the zero value for an invalid text.
-func ParseQuotaEntity(text string) QuotaEntity {
-	parts := quotaEntityText.FindStringSubmatch(text)
-	if parts == nil {
-		return QuotaEntity{}
-	}
-	return QuotaEntity{User: parts[1], ClientID: parts[2] + parts[3], IP: parts[4]}
 }
 
 // components returns the parts of the entity as requests name them.

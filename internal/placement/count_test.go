@@ -8,6 +8,9 @@ import (
 	"slices"
 )
 
+// The property tests check results with simple code of their own: this file counts, and bruteforce_test.go tries all
+// possible assignments. An assignment is a slice of broker lists by partition, and racks maps each broker to its rack.
+
 // Replicas returns the number of replicas on each broker, also on brokers without a rack in racks.
 func Replicas(assignment [][]int32, racks map[int32]string) map[int32]int {
 	n := map[int32]int{}

@@ -143,10 +143,23 @@ func checkResource(a kafkaapi.ACL) diag.Diagnostic {
 // checkOperation returns a warning for an operation that Kafka does not check. Brokers store every pair,
 // and a newer Kafka may know it.
 func checkOperation(a kafkaapi.ACL) diag.Diagnostic {
-	known := kafkaapi.ACLOperationsOf(a.ResourceType)
+	known := operationsOf(a.ResourceType)
 	if known == nil || a.Operation == "All" || slices.Contains(known, a.Operation) || !slices.Contains(kafkaapi.ACLOperations(), a.Operation) {
 		return nil
 	}
 	return diag.NewAttributeWarningDiagnostic(path.Root("acl_operation"), "Operation has no effect on this resource type", fmt.Sprintf(
 		"Kafka does not check %s on resources of type %s, so the ACL has no effect. Operations of this type: All, %s.", a.Operation, a.ResourceType, strings.Join(known, ", ")))
+}
+
+// operationsOf returns the operations that Kafka checks for a resource type besides "All"
+// (AclEntry.supportedOperations), nil for an unknown type.
+func operationsOf(resourceType string) []string {
+	return map[string][]string{
+		"Topic":           {"Read", "Write", "Create", "Describe", "Delete", "Alter", "DescribeConfigs", "AlterConfigs"},
+		"Group":           {"Read", "Describe", "Delete", "DescribeConfigs", "AlterConfigs"},
+		"Cluster":         {"Create", "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "Alter", "Describe"},
+		"TransactionalID": {"Describe", "Write", "TwoPhaseCommit"},
+		"DelegationToken": {"Describe"},
+		"User":            {"CreateTokens", "DescribeTokens"},
+	}[resourceType]
 }

@@ -54,6 +54,16 @@ func (m *model) Entity() (kafkaapi.Entity, bool) {
 	}
 }
 
+var (
+	_ resource.ResourceWithConfigValidators = (*Resource)(nil)
+	_ resource.ResourceWithConfigure        = (*Resource)(nil)
+	_ resource.ResourceWithIdentity         = (*Resource)(nil)
+	_ resource.ResourceWithImportState      = (*Resource)(nil)
+	_ resource.ResourceWithModifyPlan       = (*Resource)(nil)
+	_ resource.ResourceWithUpgradeState     = (*Resource)(nil)
+	_ resource.ResourceWithValidateConfig   = (*Resource)(nil)
+)
+
 // Resource is kafka_broker_config.
 type Resource struct {
 	configs.Resource[model, *model]

@@ -39,6 +39,14 @@ func (m *model) Entity() (kafkaapi.Entity, bool) {
 	return kafkaapi.ClientMetrics(m.Name.ValueString()), !m.Name.IsUnknown() && !m.Name.IsNull()
 }
 
+var (
+	_ resource.ResourceWithConfigure      = (*Resource)(nil)
+	_ resource.ResourceWithIdentity       = (*Resource)(nil)
+	_ resource.ResourceWithImportState    = (*Resource)(nil)
+	_ resource.ResourceWithModifyPlan     = (*Resource)(nil)
+	_ resource.ResourceWithValidateConfig = (*Resource)(nil)
+)
+
 // Resource is kafka_client_metrics_config.
 type Resource struct {
 	configs.Resource[model, *model]

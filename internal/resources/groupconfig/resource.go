@@ -30,6 +30,14 @@ func (m *model) Entity() (kafkaapi.Entity, bool) {
 	return kafkaapi.Group(m.Group.ValueString()), !m.Group.IsUnknown() && !m.Group.IsNull()
 }
 
+var (
+	_ resource.ResourceWithConfigure      = (*Resource)(nil)
+	_ resource.ResourceWithIdentity       = (*Resource)(nil)
+	_ resource.ResourceWithImportState    = (*Resource)(nil)
+	_ resource.ResourceWithModifyPlan     = (*Resource)(nil)
+	_ resource.ResourceWithValidateConfig = (*Resource)(nil)
+)
+
 // Resource is kafka_group_config.
 type Resource struct {
 	configs.Resource[model, *model]

@@ -109,7 +109,7 @@ func fetchQuotas(ctx context.Context, kafka *kafkaapi.Client, s selection) (sele
 				EntityType: id.EntityType,
 				EntityName: id.EntityName,
 				Default:    id.EntityName.ValueString() == "",
-				Config:     shared.NumberMap(quotas, types.MapNull(types.NumberType)),
+				Config:     numberMap(quotas, types.MapNull(types.NumberType)),
 			})
 		}
 	}

@@ -27,6 +27,16 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 )
 
+var (
+	_ resource.ResourceWithConfigure       = (*Resource)(nil)
+	_ resource.ResourceWithIdentity        = (*Resource)(nil)
+	_ resource.ResourceWithImportState     = (*Resource)(nil)
+	_ resource.ResourceWithModifyPlan      = (*Resource)(nil)
+	_ resource.ResourceWithUpgradeIdentity = (*Resource)(nil)
+	_ resource.ResourceWithUpgradeState    = (*Resource)(nil)
+	_ resource.ResourceWithValidateConfig  = (*Resource)(nil)
+)
+
 // Resource is kafka_quota.
 type Resource struct{ shared.Object[model] }
 
@@ -177,7 +187,7 @@ var typeAndName = regexp.MustCompile(`(?s)^(?:entity-default|(?P<entity_name>.+)
 
 // ImportState takes the id in one of its two forms, or the identity.
 func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequest, resp *resource.ImportStateResponse) {
-	e := kafkaapi.ParseQuotaEntity(req.ID)
+	e := parseEntity(req.ID)
 	if req.ID == "" {
 		var id identity
 		resp.Diagnostics.Append(req.Identity.Get(ctx, &id)...)
@@ -205,7 +215,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		plan.EntityName = types.StringValue("")
 	}
 	known := shared.Known(ctx, plan.Config)
-	if known && maps.Equal(shared.Numbers(plan.Config), shared.Numbers(state.Config)) {
+	if known && maps.Equal(numbersOf(plan.Config), numbersOf(state.Config)) {
 		plan.Config = state.Config // another notation is no change
 	}
 	plan.ID = plan.id(ctx)
@@ -234,9 +244,9 @@ func (r *Resource) check(ctx context.Context, plan, state model, diags *diag.Dia
 // changeOf returns the difference between the quotas of the planned entity and the plan. An entity that is
 // new to the resource may have quotas, which the declared ones replace.
 func changeOf(ctx context.Context, run *shared.Run, plan, state model) (kafkaapi.QuotaChange, error) {
-	e, declared := plan.target(), shared.Numbers(plan.Config)
+	e, declared := plan.target(), numbersOf(plan.Config)
 	if state.target() == e {
-		return kafkaapi.ChangeQuotas(e, shared.Numbers(state.Config), declared), nil
+		return kafkaapi.ChangeQuotas(e, numbersOf(state.Config), declared), nil
 	}
 	all, err := shared.CallOnce(run, "client quotas", func() (map[kafkaapi.QuotaEntity]kafkaapi.Quotas, error) { return run.Kafka.AllQuotas(ctx) })
 	change := kafkaapi.ChangeQuotas(e, all[e], declared)
@@ -265,7 +275,7 @@ func (kind) Key(m model) shared.Key { return entityKey(m.target()) }
 func (kind) Timeouts(m model) timeouts.Value { return m.Timeouts }
 
 func (kind) Check(ctx context.Context, config model) diag.Diagnostics {
-	return shared.CheckNumbers(ctx, path.Root("config"), config.Config)
+	return checkNumbers(ctx, path.Root("config"), config.Config)
 }
 
 func (kind) CanWrite(ctx context.Context, run *shared.Run) error {
@@ -274,7 +284,7 @@ func (kind) CanWrite(ctx context.Context, run *shared.Run) error {
 
 func (kind) Read(ctx context.Context, run *shared.Run, state model) (model, bool, error) {
 	quotas, err := run.Kafka.Quotas(ctx, state.target())
-	state.ID, state.Config = state.id(ctx), shared.NumberMap(quotas, state.Config)
+	state.ID, state.Config = state.id(ctx), numberMap(quotas, state.Config)
 	return state, len(quotas) > 0, err
 }
 
@@ -288,7 +298,7 @@ func (kind) Write(ctx context.Context, run *shared.Run, _, plan, former model) e
 
 // Remove removes the quotas in state and no others.
 func (kind) Remove(ctx context.Context, run *shared.Run, state model) error {
-	return run.Kafka.AlterQuotas(ctx, kafkaapi.ChangeQuotas(state.target(), shared.Numbers(state.Config), nil), false)
+	return run.Kafka.AlterQuotas(ctx, kafkaapi.ChangeQuotas(state.target(), numbersOf(state.Config), nil), false)
 }
 
 // remedy returns the attribute that causes a rejection by the brokers.

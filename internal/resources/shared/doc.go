@@ -12,7 +12,6 @@
 //	remedies.go    why a request failed and how to correct it, as text
 //	quote.go       names of users as text in messages
 //	state.go       private state, imports, and the state that other providers wrote
-//	numbers.go     maps of numbers, compared as Kafka stores them
 //	timeouts.go    the timeouts block
 //	validators.go  validators of attributes
 package shared

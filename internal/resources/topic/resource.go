@@ -4,13 +4,16 @@
 //
 //	resource.go           the methods that Terraform calls
 //	schema.go             the attributes, the identity, and the state of other providers
+//	lifecycle.go          creates, changes and deletes the topic
+//	validate.go           lets brokers validate a new topic, and factor.go a new replication factor
+//	protection.go         deletion_protection, and tainted.go for a tainted resource
 //	move.go               moved blocks from kafka_topic_config and kafka_topic_assignment
 //	datasource_topic.go   the data source kafka_topic
 //	datasource_topics.go  the data source kafka_topics
 //	list.go               the list resource
 //
-// The package topiclifecycle creates, protects and deletes the topic. The packages assignment and configs manage its
-// replicas and configs, as in kafka_topic_assignment and kafka_topic_config.
+// The packages assignment and configs manage its replicas and configs, as in kafka_topic_assignment and
+// kafka_topic_config.
 package topic
 
 import (
@@ -23,8 +26,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/configs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/topicconfig"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/topiclifecycle"
 )
 
 const (
@@ -35,12 +36,21 @@ const (
 	attrConfig            = "config"
 )
 
+var (
+	_ resource.ResourceWithConfigure      = (*Resource)(nil)
+	_ resource.ResourceWithIdentity       = (*Resource)(nil)
+	_ resource.ResourceWithImportState    = (*Resource)(nil)
+	_ resource.ResourceWithModifyPlan     = (*Resource)(nil)
+	_ resource.ResourceWithUpgradeState   = (*Resource)(nil)
+	_ resource.ResourceWithValidateConfig = (*Resource)(nil)
+)
+
 // Resource is kafka_topic.
 type Resource struct {
 	run       *shared.Run
 	replicas  *assignment.Part
 	configs   *configs.Part
-	lifecycle topiclifecycle.Part
+	lifecycle lifecycle
 }
 
 // New returns an unconfigured resource.
@@ -54,8 +64,8 @@ func (r *Resource) Metadata(_ context.Context, _ resource.MetadataRequest, resp 
 // Configure takes the provider's client.
 func (r *Resource) Configure(_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse) {
 	if run, ok := req.ProviderData.(*shared.Run); ok {
-		r.run, r.replicas, r.configs = run, assignment.New(run), &configs.Part{Run: run, Rules: topicconfig.Rules(run), Optional: true}
-		r.lifecycle = topiclifecycle.Part{Run: run, Replicas: r.replicas, Configs: r.configs}
+		r.run, r.replicas, r.configs = run, assignment.New(run), &configs.Part{Run: run, Rules: configs.TopicRules(run), Optional: true}
+		r.lifecycle = lifecycle{Run: run, Replicas: r.replicas, Configs: r.configs}
 	}
 }
 
@@ -148,7 +158,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	resp.Diagnostics.Append(req.Plan.Get(ctx, &plan)...)
 	resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
 	resp.Diagnostics.Append(shared.ForgetOwner(ctx, resp.Private)...)
-	resp.Diagnostics.Append(topiclifecycle.Former{}.Remember(ctx, resp.Private)...)
+	resp.Diagnostics.Append(former{}.Remember(ctx, resp.Private)...)
 	config.Name = plan.Name // another one has no effect with ignore_changes
 	change := plan.change(config)
 	private, diags := assignment.ReadPrivate(ctx, req.Private)

@@ -19,7 +19,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/configs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/topiclifecycle"
 )
 
 type (
@@ -39,12 +38,12 @@ type model struct {
 }
 
 // former is the topic in state. Without a value, as in state of another provider, it is protected.
-func (m model) former() topiclifecycle.Former {
-	return topiclifecycle.Former{Name: m.Name.ValueString(), Protected: m.DeletionProtection.IsNull() || m.DeletionProtection.ValueBool()}
+func (m model) former() former {
+	return former{Name: m.Name.ValueString(), Protected: m.DeletionProtection.IsNull() || m.DeletionProtection.ValueBool()}
 }
 
-func (m model) topic() topiclifecycle.Topic {
-	return topiclifecycle.Topic{Name: m.Name.ValueString(), Replicas: m.replicaFields, Configs: m.configFields}
+func (m model) topic() declaredTopic {
+	return declaredTopic{Name: m.Name.ValueString(), Replicas: m.replicaFields, Configs: m.configFields}
 }
 
 // change returns the planned change of the replicas.

@@ -29,6 +29,14 @@ const (
 	attrTopic = "topic"
 )
 
+var (
+	_ resource.ResourceWithConfigure      = (*Resource)(nil)
+	_ resource.ResourceWithIdentity       = (*Resource)(nil)
+	_ resource.ResourceWithImportState    = (*Resource)(nil)
+	_ resource.ResourceWithModifyPlan     = (*Resource)(nil)
+	_ resource.ResourceWithValidateConfig = (*Resource)(nil)
+)
+
 // Resource is kafka_topic_assignment. The part is nil before the provider is configured.
 type Resource struct{ part *assignment.Part }
 

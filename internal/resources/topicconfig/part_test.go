@@ -13,7 +13,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	configspart "github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/configs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/topicconfig"
 )
 
 type privateState map[string][]byte
@@ -41,7 +40,7 @@ func newOptional(t *testing.T, own configs) *optional {
 	b := newBench(t, own)
 	run := &shared.Run{Kafka: kafkaapi.NewClient(kafkaapi.Options{BootstrapServers: b.rec.BootstrapServers()})}
 	t.Cleanup(func() { _ = run.Kafka.Close() })
-	part, private := &configspart.Part{Run: run, Rules: topicconfig.Rules(run), Optional: true}, privateState{}
+	part, private := &configspart.Part{Run: run, Rules: configspart.TopicRules(run), Optional: true}, privateState{}
 	return &optional{bench: b, part: part, request: configspart.Request{Entity: kafkaapi.Topic(b.topic), Private: private, Remember: private}}
 }
 

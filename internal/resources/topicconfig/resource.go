@@ -32,6 +32,14 @@ func (m *model) Entity() (kafkaapi.Entity, bool) {
 	return kafkaapi.Topic(m.Topic.ValueString()), !m.Topic.IsUnknown() && !m.Topic.IsNull()
 }
 
+var (
+	_ resource.ResourceWithConfigure      = (*Resource)(nil)
+	_ resource.ResourceWithIdentity       = (*Resource)(nil)
+	_ resource.ResourceWithImportState    = (*Resource)(nil)
+	_ resource.ResourceWithModifyPlan     = (*Resource)(nil)
+	_ resource.ResourceWithValidateConfig = (*Resource)(nil)
+)
+
 // Resource is kafka_topic_config.
 type Resource struct {
 	configs.Resource[model, *model]
@@ -40,7 +48,7 @@ type Resource struct {
 // New returns an unconfigured resource.
 func New() resource.Resource {
 	return &Resource{configs.Resource[model, *model]{
-		Type: "kafka_topic_config", IdentityAttribute: attrTopic, IdentityDescription: "Name of the topic.", Rules: Rules,
+		Type: "kafka_topic_config", IdentityAttribute: attrTopic, IdentityDescription: "Name of the topic.", Rules: configs.TopicRules,
 	}}
 }
 

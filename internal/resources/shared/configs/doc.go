@@ -12,6 +12,7 @@
 //	platforms.go      configs that a platform adds, drops or reports as its default
 //	state.go          reads the configs into state, and has the private state
 //	resource.go       Resource: a resource that has configs and nothing else
+//	topicrules.go     the Rules of topics
 //	retention.go      warnings that a change lets Kafka delete records
 //	remedies.go       errors as text, on the path of the key that caused them
 //

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package topiclifecycle
+package topic
 
 import (
 	"fmt"
@@ -25,14 +25,14 @@ func refreshedKey(name string) string { return "refreshed topic " + name }
 func taintedKey(name string) string   { return "tainted topic " + name }
 
 // tainted returns the topic of a tainted resource that the create of this name may replace.
-func (p *Part) tainted(name string) (f Former, ok bool) {
-	f = firstValue(p.Run, refreshedKey(name), Former{})
+func (p *lifecycle) tainted(name string) (f former, ok bool) {
+	f = firstValue(p.Run, refreshedKey(name), former{})
 	return f, f.Name != "" && p.mayDelete(f) && firstValue(p.Run, taintedKey(name), true)
 }
 
 // release notes that the resource with the topic in state no longer declares it. It returns an error if a new
 // resource does, which was taken for a tainted one.
-func (p *Part) release(name string) diag.Diagnostics {
+func (p *lifecycle) release(name string) diag.Diagnostics {
 	if !firstValue(p.Run, taintedKey(name), false) {
 		return nil
 	}

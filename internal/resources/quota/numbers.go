@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package shared
+package quota
 
 import (
 	"context"
@@ -13,10 +13,12 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 )
 
-// Numbers returns the known numbers of a map attribute as Kafka stores them. A null element declares nothing.
-func Numbers(m types.Map) map[string]float64 {
+// numbersOf returns the known numbers of a map attribute as Kafka stores them. A null element declares nothing.
+func numbersOf(m types.Map) map[string]float64 {
 	all := map[string]float64{}
 	for key, value := range m.Elements() {
 		if number, ok := value.(types.Number); ok && !number.IsNull() && !number.IsUnknown() {
@@ -26,10 +28,10 @@ func Numbers(m types.Map) map[string]float64 {
 	return all
 }
 
-// NumberMap returns a map attribute with these numbers. The prior map stays if it has them, because its
+// numberMap returns a map attribute with these numbers. The prior map stays if it has them, because its
 // notation may have more digits.
-func NumberMap(numbers map[string]float64, prior types.Map) types.Map {
-	if maps.Equal(Numbers(prior), numbers) {
+func numberMap(numbers map[string]float64, prior types.Map) types.Map {
+	if maps.Equal(numbersOf(prior), numbers) {
 		return prior
 	}
 	elements := map[string]attr.Value{}
@@ -44,16 +46,16 @@ func NumberMap(numbers map[string]float64, prior types.Map) types.Map {
 	return types.MapValueMust(types.NumberType, elements)
 }
 
-// CheckNumbers returns an error unless a map declares at least one number, and Kafka can store its integers
+// checkNumbers returns an error unless a map declares at least one number, and Kafka can store its integers
 // without rounding them.
-func CheckNumbers(ctx context.Context, at path.Path, m types.Map) (diags diag.Diagnostics) {
-	numbers := Numbers(m)
+func checkNumbers(ctx context.Context, at path.Path, m types.Map) (diags diag.Diagnostics) {
+	numbers := numbersOf(m)
 	for key, stored := range numbers {
-		if declared := m.Elements()[key].(types.Number).ValueBigFloat(); declared.IsInt() && declared.Cmp(big.NewFloat(stored)) != 0 { //nolint:forcetypeassert // Numbers has seen its type
+		if declared := m.Elements()[key].(types.Number).ValueBigFloat(); declared.IsInt() && declared.Cmp(big.NewFloat(stored)) != 0 { //nolint:forcetypeassert // numbersOf has seen its type
 			diags.AddAttributeError(at, "Number is too large", fmt.Sprintf("Kafka would round %s = %s to %.0f. Integers up to 2^53 are exact.", key, declared.Text('f', 0), stored))
 		}
 	}
-	if len(numbers) == 0 && Known(ctx, m) {
+	if len(numbers) == 0 && shared.Known(ctx, m) {
 		diags.AddAttributeError(at, "Empty map", "Declare at least one element, or remove the resource from the configuration.")
 	}
 	return diags

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package topicconfig
+package configs
 
 import (
 	"slices"
@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/configs"
 )
 
 func TestLosses(t *testing.T) {
@@ -100,7 +99,7 @@ func TestLosses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := configs.Losses([]configs.Retention{retention(test.before, test.change)}, test.hidden); !slices.Equal(got, test.want) {
+			if got := Losses([]Retention{retention(test.before, test.change)}, test.hidden); !slices.Equal(got, test.want) {
 				t.Errorf("losses are %q, expected %q", got, test.want)
 			}
 		})

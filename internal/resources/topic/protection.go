@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package topiclifecycle
+package topic
 
 import (
 	"context"
@@ -15,8 +15,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 )
 
-// Former is the topic that a plan started from.
-type Former struct {
+// former is the topic that a plan started from.
+type former struct {
 	Name string `json:"name"`
 	// Protected: no plan may delete the topic, unless deletable_topics has it.
 	Protected bool `json:"protected,omitempty"`
@@ -26,27 +26,27 @@ const formerKey = "former"
 
 // Remember stores the former topic in private state. Terraform plans a replacement twice, and the second call
 // has no state: private state of the first one is the only sign of -replace.
-func (f Former) Remember(ctx context.Context, to shared.PrivateWriter) diag.Diagnostics {
+func (f former) Remember(ctx context.Context, to shared.PrivateWriter) diag.Diagnostics {
 	return shared.WritePrivate(ctx, to, formerKey, f)
 }
 
 // isDeletable reports whether the provider's deletable_topics has the topic. Only its exact name makes an
 // internal topic deletable.
-func (p *Part) isDeletable(name string) bool {
+func (p *lifecycle) isDeletable(name string) bool {
 	if strings.HasPrefix(name, "__") {
 		return slices.Contains(p.Run.DeletableTopics, name)
 	}
 	return p.Run.DeletableTopics.Match(name)
 }
 
-func (p *Part) mayDelete(f Former) bool { return !f.Protected || p.isDeletable(f.Name) }
+func (p *lifecycle) mayDelete(f former) bool { return !f.Protected || p.isDeletable(f.Name) }
 
 // keepResource is the way to keep the topic of a resource that would be destroyed.
 const keepResource = "If you renamed the resource, add a moved block. To keep the topic and forget the resource, " +
 	"use a removed block with destroy = false, or terraform state rm."
 
 // protect returns an error if the topic is protected from deletion.
-func (p *Part) protect(f Former, at path.Path, cause, keep string) diag.Diagnostics {
+func (p *lifecycle) protect(f former, at path.Path, cause, keep string) diag.Diagnostics {
 	if p.mayDelete(f) {
 		return nil
 	}
@@ -57,7 +57,7 @@ func (p *Part) protect(f Former, at path.Path, cause, keep string) diag.Diagnost
 }
 
 // deletionWarning returns the warning that apply deletes the topic.
-func deletionWarning(f Former, detail string) diag.Diagnostic {
+func deletionWarning(f former, detail string) diag.Diagnostic {
 	if f.Protected {
 		detail += " The topic is protected, but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion."
 	}
@@ -65,8 +65,8 @@ func deletionWarning(f Former, detail string) diag.Diagnostic {
 }
 
 // PlanDestroy allows the deletion of a topic.
-func (p *Part) PlanDestroy(f Former) diag.Diagnostics {
-	p.Run.PlanDestroy(ClaimOf(f.Name))
+func (p *lifecycle) PlanDestroy(f former) diag.Diagnostics {
+	p.Run.PlanDestroy(claimOf(f.Name))
 	diags := p.protect(f, path.Empty(), "This plan destroys the resource", keepResource)
 	diags.Append(p.release(f.Name)...)
 	if f.Protected && !diags.HasError() {
@@ -76,7 +76,7 @@ func (p *Part) PlanDestroy(f Former) diag.Diagnostics {
 }
 
 // PlanRename allows a replacement because of a new name.
-func (p *Part) PlanRename(f Former, name types.String) diag.Diagnostics {
+func (p *lifecycle) PlanRename(f former, name types.String) diag.Diagnostics {
 	diags := p.planReplacement(f, path.Root("name"), fmt.Sprintf("Kafka cannot rename a topic, so the new name %s replaces it", name),
 		"To keep the topic, restore its name, and declare the new topic in a resource of its own.")
 	return append(diags, p.release(f.Name)...)
@@ -84,7 +84,7 @@ func (p *Part) PlanRename(f Former, name types.String) diag.Diagnostics {
 
 // PlanFewerPartitions allows a replacement only if the configuration lowered the number. grewFrom is
 // the number before partitions were added outside Terraform, 0 if none were.
-func (p *Part) PlanFewerPartitions(f Former, now, wanted, grewFrom int32) diag.Diagnostics {
+func (p *lifecycle) PlanFewerPartitions(f former, now, wanted, grewFrom int32) diag.Diagnostics {
 	at := path.Root("partitions")
 	if grewFrom > 0 && wanted >= grewFrom {
 		return diag.Diagnostics{diag.NewAttributeErrorDiagnostic(at, fmt.Sprintf("Topic %q has more partitions than declared", f.Name),
@@ -96,7 +96,7 @@ func (p *Part) PlanFewerPartitions(f Former, now, wanted, grewFrom int32) diag.D
 }
 
 // planReplacement returns an error if the topic is protected, and otherwise a warning.
-func (p *Part) planReplacement(f Former, at path.Path, cause, keep string) diag.Diagnostics {
+func (p *lifecycle) planReplacement(f former, at path.Path, cause, keep string) diag.Diagnostics {
 	if diags := p.protect(f, at, cause, keep); diags.HasError() {
 		return diags
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package topiclifecycle
+package topic
 
 import (
 	"context"
@@ -21,7 +21,7 @@ import (
 )
 
 // validate has the brokers check a new topic. replaced is empty unless the plan replaces the resource.
-func (p *Part) validate(ctx context.Context, t Topic, replaced Former) (diags diag.Diagnostics) {
+func (p *lifecycle) validate(ctx context.Context, t declaredTopic, replaced former) (diags diag.Diagnostics) {
 	name, replaces := t.Name, compared(replaced.Name) == compared(t.Name)
 	if replaces {
 		name = standInName(name)
@@ -97,7 +97,7 @@ func concernsName(err error, name string) bool {
 
 // checkCounts returns an error for each declared count that the cluster replaces with its own. A count that is not
 // positive is unknown.
-func (t Topic) checkCounts(partitions, replicationFactor int32) (diags diag.Diagnostics) {
+func (t declaredTopic) checkCounts(partitions, replicationFactor int32) (diags diag.Diagnostics) {
 	check := func(attribute string, declared, actual int32) {
 		if declared > 0 && actual > 0 && declared != actual {
 			diags.AddAttributeError(path.Root(attribute), fmt.Sprintf("The cluster overrides a count of topic %q", t.Name),
@@ -112,7 +112,7 @@ func (t Topic) checkCounts(partitions, replicationFactor int32) (diags diag.Diag
 
 // rejection returns why a topic cannot be created, on the attribute that causes it. With asWarning, invalid configs
 // are only a warning.
-func (p *Part) rejection(ctx context.Context, t Topic, summary string, err error, asWarning bool) diag.Diagnostic {
+func (p *lifecycle) rejection(ctx context.Context, t declaredTopic, summary string, err error, asWarning bool) diag.Diagnostic {
 	detail := shared.Explain(err, "Correct the configuration; nothing was written.")
 	at, aboutReplicas := t.Replicas.PathOf(err)
 	switch {
@@ -135,11 +135,11 @@ func (p *Part) rejection(ctx context.Context, t Topic, summary string, err error
 
 const addMovedBlock = "add a moved block: then nothing changes on the cluster."
 
-func (p *Part) existsText(name string) string {
-	if p.Run.Managed(ClaimOf(name)).WillBeDestroyed {
+func (p *lifecycle) existsText(name string) string {
+	if p.Run.Managed(claimOf(name)).WillBeDestroyed {
 		return "Another resource of this configuration managed it until now. If you renamed the resource, " + addMovedBlock
 	}
-	if p.Run.Managed(ClaimOf(name)).IsInState() {
+	if p.Run.Managed(claimOf(name)).IsInState() {
 		return "It is in the state already. If the resource is tainted and protected from deletion, run terraform untaint with its address to keep the topic, " +
 			"or add the name to deletable_topics in the provider block to delete it. " +
 			"If a replacement with create_before_destroy failed, remove that setting, run terraform state rm with the address, and import the topic. " +

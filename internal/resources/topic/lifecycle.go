@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-// Package topiclifecycle creates, changes, protects and deletes topics. The package assignment changes partitions and
-// replicas, the package configs the configs.
-package topiclifecycle
+package topic
 
 import (
 	"context"
@@ -22,35 +20,35 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/configs"
 )
 
-// Part creates, protects and deletes topics for a resource.
-type Part struct {
+// lifecycle creates, protects and deletes topics for a resource.
+type lifecycle struct {
 	Run      *shared.Run
 	Replicas *assignment.Part
 	Configs  *configs.Part
 }
 
-// Topic is a topic as a configuration declares it.
-type Topic struct {
+// declaredTopic is a topic as a configuration declares it.
+type declaredTopic struct {
 	Name     string
 	Replicas assignment.Fields
 	Configs  configs.Fields
 }
 
 // Request returns the request to manage the configs of the topic.
-func (t Topic) Request() configs.Request {
+func (t declaredTopic) Request() configs.Request {
 	return configs.Request{Entity: kafkaapi.Topic(t.Name), Config: configs.Values{Fields: t.Configs}}
 }
 
-// ClaimOf is the claim of a topic.
-func ClaimOf(name string) shared.Key { return shared.TopicKey(name) }
+// claimOf is the claim of a topic.
+func claimOf(name string) shared.Key { return shared.TopicKey(name) }
 
 // compared is a name as Kafka compares it with those of other topics.
 func compared(name string) string { return strings.ReplaceAll(name, ".", "_") }
 
 // claim returns an error if another resource of the plan declares the topic, or a new one whose name
 // collides.
-func (p *Part) claim(name string, owner shared.Owner) diag.Diagnostics {
-	diags := p.Run.Claim(ClaimOf(name), owner)
+func (p *lifecycle) claim(name string, owner shared.Owner) diag.Diagnostics {
+	diags := p.Run.Claim(claimOf(name), owner)
 	first := firstValue(p.Run, "new topic "+compared(name), name)
 	if first != name {
 		diags.AddAttributeError(path.Root("name"), fmt.Sprintf("Name %q collides with another new topic", name),
@@ -61,11 +59,11 @@ func (p *Part) claim(name string, owner shared.Owner) diag.Diagnostics {
 
 // CheckState returns an error if another resource has the topic in state, and a warning if the topic was
 // re-created. was is the id in state, is the present one.
-func (p *Part) CheckState(f Former, was, is string) diag.Diagnostics {
+func (p *lifecycle) CheckState(f former, was, is string) diag.Diagnostics {
 	name := f.Name
 	firstValue(p.Run, refreshedKey(name), f) // see tainted
 
-	diags := p.Run.CheckRefreshed(ClaimOf(name), "kafka_topic")
+	diags := p.Run.CheckRefreshed(claimOf(name), "kafka_topic")
 	if was != "" && was != is && !diags.HasError() {
 		diags.AddWarning(fmt.Sprintf("Topic %q was re-created", name),
 			fmt.Sprintf("It was deleted and created again outside Terraform: its id was %s and is %s. Terraform manages the new topic from now on.", was, is))
@@ -74,7 +72,7 @@ func (p *Part) CheckState(f Former, was, is string) diag.Diagnostics {
 }
 
 // Delete deletes the topic with this id, not one that was created since under the same name.
-func (p *Part) Delete(ctx context.Context, f Former, id string) diag.Diagnostics {
+func (p *lifecycle) Delete(ctx context.Context, f former, id string) diag.Diagnostics {
 	diags := p.protect(f, path.Empty(), "This apply destroys the resource", keepResource)
 	if diags.HasError() {
 		return diags
@@ -103,8 +101,8 @@ func (p *Part) Delete(ctx context.Context, f Former, id string) diag.Diagnostics
 // PlanCreate returns the planned replicas of a new topic. It returns an error if the plan replaces a protected
 // topic, if another resource of the plan declares the topic or its configs, or if the brokers would not create
 // it.
-func (p *Part) PlanCreate(ctx context.Context, t Topic, replicas assignment.Change, private shared.PrivateReader) (assignment.Fields, diag.Diagnostics) {
-	replaced, diags := shared.ReadPrivate[Former](ctx, private, formerKey)
+func (p *lifecycle) PlanCreate(ctx context.Context, t declaredTopic, replicas assignment.Change, private shared.PrivateReader) (assignment.Fields, diag.Diagnostics) {
+	replaced, diags := shared.ReadPrivate[former](ctx, private, formerKey)
 	diags.Append(p.protect(replaced, path.Empty(), "This plan replaces the resource", keepResource)...)
 	replicas.Creates = true
 	planned, more := p.Replicas.Plan(ctx, replicas)
@@ -118,9 +116,9 @@ func (p *Part) PlanCreate(ctx context.Context, t Topic, replicas assignment.Chan
 	diags.Append(p.Configs.Claim(ctx, request)...)
 
 	if replaced.Name == "" && !diags.HasError() {
-		if former, ok := p.tainted(t.Name); ok {
-			replaced = former
-			diags.Append(deletionWarning(former, "The resource is tainted. To keep the topic, run terraform untaint with its address."))
+		if tainted, ok := p.tainted(t.Name); ok {
+			replaced = tainted
+			diags.Append(deletionWarning(tainted, "The resource is tainted. To keep the topic, run terraform untaint with its address."))
 		}
 	}
 	if p.Run.Kafka != nil && !p.Run.IsApplying() && !diags.HasError() {
@@ -131,7 +129,7 @@ func (p *Part) PlanCreate(ctx context.Context, t Topic, replicas assignment.Chan
 
 // Create creates the topic with its partitions, replicas and configs in one request, and returns them as the
 // brokers describe them. Once the topic exists, there are only warnings: an error would taint the resource.
-func (p *Part) Create(ctx context.Context, t Topic, planned assignment.Fields, request configs.Request) (assignment.Result, configs.Fields, diag.Diagnostics) {
+func (p *lifecycle) Create(ctx context.Context, t declaredTopic, planned assignment.Fields, request configs.Request) (assignment.Result, configs.Fields, diag.Diagnostics) {
 	if err := p.create(ctx, t); err != nil {
 		return assignment.Result{}, t.Configs, diag.Diagnostics{p.rejection(ctx, t, fmt.Sprintf("Cannot create topic %q", t.Name), err, false)}
 	}
@@ -174,7 +172,7 @@ func readAgain(ctx context.Context, read func() bool) {
 	})
 }
 
-func (p *Part) create(ctx context.Context, t Topic) error {
+func (p *lifecycle) create(ctx context.Context, t declaredTopic) error {
 	if err := p.Run.Connected(); err != nil {
 		return err
 	}
@@ -187,8 +185,8 @@ func (p *Part) create(ctx context.Context, t Topic) error {
 }
 
 // PlanUpdate returns the planned replicas and configs of a topic that is in state.
-func (p *Part) PlanUpdate(ctx context.Context, replicas assignment.Change, request configs.Request) (assignment.Fields, configs.Fields, diag.Diagnostics) {
-	diags := p.Run.Claim(ClaimOf(replicas.Topic), replicas.Owner)
+func (p *lifecycle) PlanUpdate(ctx context.Context, replicas assignment.Change, request configs.Request) (assignment.Fields, configs.Fields, diag.Diagnostics) {
+	diags := p.Run.Claim(claimOf(replicas.Topic), replicas.Owner)
 	if diags.HasError() {
 		return replicas.Planned, request.Plan.Fields, diags
 	}
@@ -210,7 +208,7 @@ func (p *Part) PlanUpdate(ctx context.Context, replicas assignment.Change, reque
 // Configs are written first: a longer retention must not wait for copies that take hours. Only a higher
 // min.insync.replicas waits, because Kafka would reject producers until the new replicas are there. Removing
 // min.insync.replicas = 1 waits as well, because the inherited value may be higher.
-func (p *Part) Update(ctx context.Context, id string, replicas assignment.Change, request configs.Request) (assignment.Result, configs.Fields, diag.Diagnostics) {
+func (p *lifecycle) Update(ctx context.Context, id string, replicas assignment.Change, request configs.Request) (assignment.Result, configs.Fields, diag.Diagnostics) {
 	result, last := assignment.Result{Fields: *replicas.State, Private: replicas.Private}, request
 	was, next := request.State.MinInSync(), request.Plan.MinInSync()
 	waits := (next > max(was, 1) || next == 0 && was == 1) && replicas.ChangesReplicas()
@@ -233,7 +231,7 @@ func (p *Part) Update(ctx context.Context, id string, replicas assignment.Change
 }
 
 // changeConfigs changes the configs of the topic with this id, and returns those that it has then.
-func (p *Part) changeConfigs(ctx context.Context, id string, request configs.Request) (configs.Fields, diag.Diagnostics) {
+func (p *lifecycle) changeConfigs(ctx context.Context, id string, request configs.Request) (configs.Fields, diag.Diagnostics) {
 	if diags := p.checkID(ctx, id, request); diags.HasError() {
 		return request.State.Fields, diags
 	}
@@ -246,7 +244,7 @@ func (p *Part) changeConfigs(ctx context.Context, id string, request configs.Req
 
 // checkID returns an error if configs would be written to a topic that was created since the plan under the
 // same name.
-func (p *Part) checkID(ctx context.Context, id string, request configs.Request) diag.Diagnostics {
+func (p *lifecycle) checkID(ctx context.Context, id string, request configs.Request) diag.Diagnostics {
 	if p.Run.Kafka == nil || id == "" || request.Plan.Config.Equal(request.State.Config) {
 		return nil
 	}
