@@ -156,6 +156,17 @@ linters:
               desc: placement knows no Kafka client
             - pkg: net
               desc: placement does no input or output
+        risk:
+          files: ["**/internal/risk/**"]
+          list-mode: lax
+          allow:
+            - github.com/kafka-layout/terraform-provider-kafka/internal/risk
+            - github.com/kafka-layout/terraform-provider-kafka/internal/configset
+          deny:
+            - pkg: github.com/kafka-layout/terraform-provider-kafka
+              desc: risk only decides, and gets its facts from resources
+            - pkg: github.com/hashicorp
+              desc: risk knows no Terraform
 
         # Others send requests through kafkaapi and never meet connection code.
         transport:

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // Run has the data that all resources of one plan or apply share. The provider makes one for each
@@ -30,6 +31,8 @@ type Run struct {
 	PlanValidation  PlanValidation
 	UnmanagedKeys   configset.Globs
 	DeletableTopics configset.Globs
+	// Risks has the provider's fail_on_risks and accept_risks.
+	Risks risk.Policy
 
 	// Reassignment is the provider's attribute of this name; its throttle may be unknown at plan.
 	Reassignment    reassign.Settings

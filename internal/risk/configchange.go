@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+)
+
+// Unknown stands for a value that is not known until the apply, or an inherited one that no broker reported.
+const Unknown = "(not known yet)"
+
+// Values are effective configs by name, whether they are set or inherited.
+type Values map[string]string
+
+// ConfigChange has the effective configs of a topic or a broker before and after a planned change.
+type ConfigChange struct {
+	// OfBroker says that the names are those of broker configs.
+	OfBroker bool
+	// Was is empty for a new topic.
+	Was, Will Values
+	// Hidden are the keys whose values must not be shown.
+	Hidden []string
+}
+
+// name returns the name that a config of the table has in this change.
+func (c ConfigChange) name(key string) string {
+	if c.OfBroker {
+		return BrokerKey(key)
+	}
+	return key
+}
+
+func (c ConfigChange) was(key string) string  { return c.Was[c.name(key)] }
+func (c ConfigChange) will(key string) string { return c.Will[c.name(key)] }
+
+// changes reports whether a config gets another value, or may get one.
+func (c ConfigChange) changes(key string) bool {
+	return c.will(key) == Unknown || c.was(key) != c.will(key)
+}
+
+// difference returns the change of a config for people: "retention.ms: 7 days -> 1 day".
+func (c ConfigChange) difference(key string) string {
+	was, will := readable(key, c.was(key)), readable(key, c.will(key))
+	if was == will { // sizes are rounded
+		was, will = c.was(key), c.will(key)
+	}
+	if slices.Contains(c.Hidden, c.name(key)) {
+		was, will = configset.Redacted, configset.Redacted
+	}
+
+	if _, existed := c.Was[c.name(key)]; !existed {
+		return fmt.Sprintf("%s: %s", c.name(key), will)
+	}
+	return fmt.Sprintf("%s: %s -> %s", c.name(key), was, will)
+}
+
+// readable returns a value in the unit that the name of its config has.
+func readable(key, value string) string {
+	n, isNumber := configset.Integer(value)
+	isTime, isSize := strings.HasSuffix(key, ".ms"), strings.HasSuffix(key, ".bytes")
+
+	switch {
+	case value == "":
+		return `""`
+	case !isNumber || !isTime && !isSize || n < -1:
+		return value
+	case n == -1 || n == math.MaxInt64:
+		return "unlimited"
+	case isTime:
+		return Duration(n)
+	default:
+		return Bytes(n)
+	}
+}

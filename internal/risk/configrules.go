@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"slices"
+	"strings"
+)
+
+// configRule finds one way in which accepted values of configs do harm.
+type configRule struct {
+	risk Name
+	// keys are the configs whose change makes the rule run. A config that topics inherit has its name for
+	// topics, and its name for brokers is in brokerKeys.
+	keys []string
+	// judge returns false if the rule has nothing to say. It may read other configs than keys.
+	judge func(c ConfigChange) (Effect, bool)
+}
+
+// configRules is the table of all rules about configs. The comment of each function has its reason.
+var configRules = []configRule{
+	// Rules that stop clients or brokers, or shut Terraform out.
+}
+
+// brokerKeys has the broker configs that topic configs inherit from, if their names differ.
+var brokerKeys = map[string]string{
+	"cleanup.policy":                  "log.cleanup.policy",
+	"delete.retention.ms":             "log.cleaner.delete.retention.ms",
+	"index.interval.bytes":            "log.index.interval.bytes",
+	"local.retention.bytes":           "log.local.retention.bytes",
+	"local.retention.ms":              "log.local.retention.ms",
+	"max.compaction.lag.ms":           "log.cleaner.max.compaction.lag.ms",
+	"max.message.bytes":               "message.max.bytes",
+	"message.timestamp.after.max.ms":  "log.message.timestamp.after.max.ms",
+	"message.timestamp.before.max.ms": "log.message.timestamp.before.max.ms",
+	"message.timestamp.type":          "log.message.timestamp.type",
+	"min.compaction.lag.ms":           "log.cleaner.min.compaction.lag.ms",
+	"preallocate":                     "log.preallocate",
+	"retention.bytes":                 "log.retention.bytes",
+	"retention.ms":                    "log.retention.ms",
+	"segment.bytes":                   "log.segment.bytes",
+	"segment.index.bytes":             "log.index.size.max.bytes",
+	"segment.jitter.ms":               "log.roll.jitter.ms",
+	"segment.ms":                      "log.roll.ms",
+}
+
+// BrokerKey returns the name of the broker config that a topic config inherits from.
+func BrokerKey(key string) string {
+	if other, differs := brokerKeys[key]; differs {
+		return other
+	}
+	return key
+}
+
+// Effect is the result of a rule about configs.
+type Effect struct {
+	// Risk and Difference come from the table. Difference has the changed configs with their values.
+	Risk       Name
+	Difference string
+
+	// Reason says in full sentences what Kafka does with the new values.
+	Reason string
+	// Harmless says that the values are fragile and work.
+	Harmless bool
+}
+
+// Concerns reports whether a rule about a risk runs for one of the changed configs of a topic or a broker. If
+// none does, a plan needs no facts.
+func Concerns(name Name, changed []string) bool {
+	isChanged := func(key string) bool {
+		return slices.Contains(changed, key) || slices.Contains(changed, BrokerKey(key))
+	}
+	return slices.ContainsFunc(configRules, func(rule configRule) bool {
+		return rule.risk == name && slices.ContainsFunc(rule.keys, isChanged)
+	})
+}
+
+// Effects runs the rules about a risk whose configs change.
+func (c ConfigChange) Effects(name Name) []Effect {
+	var effects []Effect
+	for _, rule := range configRules {
+		if rule.risk != name || !slices.ContainsFunc(rule.keys, c.changes) {
+			continue
+		}
+		effect, applies := rule.judge(c)
+		if !applies {
+			continue
+		}
+
+		var differences []string
+		for _, key := range rule.keys {
+			if c.changes(key) {
+				differences = append(differences, c.difference(key))
+			}
+		}
+		effect.Risk, effect.Difference = name, strings.Join(differences, ", ")
+		effects = append(effects, effect)
+	}
+	return effects
+}

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: MPL-2.0
+
+// Package risk decides what a planned change does to the running cluster. Its rules are pure functions from
+// facts to findings. Resources read the facts, and shared.Run.Report turns the findings into diagnostics.
+//
+//	finding.go       the names of risks, and the three kinds of findings
+//	policy.go        fail_on_risks and accept_risks
+//	configchange.go  effective configs before and after a change
+//	configrules.go   the table of rules about configs
+//	units.go         durations, sizes and counts for people
+package risk

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import "strings"
+
+// Name is a kind of harm. Users write it in fail_on_risks and accept_risks.
+type Name string
+
+// The risks.
+const (
+	DataLoss       Name = "data_loss"
+	UnreadDataLoss Name = "unread_data_loss"
+	Outage         Name = "outage"
+	Lockout        Name = "lockout"
+	KeyOrder       Name = "key_order"
+)
+
+// Names returns all risks.
+func Names() []Name { return []Name{DataLoss, UnreadDataLoss, Outage, Lockout, KeyOrder} }
+
+// Finding is the result of a rule. Harm, Note and NotChecked make one.
+type Finding struct {
+	// Risk is empty for a note.
+	Risk Name
+	// Object is the name of a topic, or a short stable name of something else.
+	Object  string
+	Summary string
+	Detail  string
+}
+
+// Harm returns a finding about a change that does harm now. The summary names the object, because Terraform
+// shows only one of several warnings with the same summary.
+func Harm(name Name, object, summary, detail string) Finding {
+	return Finding{Risk: name, Object: object, Summary: summary, Detail: detail}
+}
+
+// Note returns a finding about a change that harms nothing now. All notes have the same summary, so the
+// detail names the object and the config.
+func Note(detail string) Finding {
+	return Finding{Summary: "Planned change does no harm now", Detail: detail}
+}
+
+// NotChecked returns a finding about a risk whose facts could not be read. It fails a plan like the risk
+// itself. question completes "The provider did not check", and reason has the cause and the remedy.
+func NotChecked(name Name, object, question, reason string) Finding {
+	return Finding{
+		Risk:    name,
+		Object:  object,
+		Summary: "Risk of a planned change was not checked",
+		Detail:  "The provider did not check " + question + ": " + reason,
+	}
+}
+
+// separators replaces the characters that would split KAFKA_ACCEPT_RISKS, wrap the line, or be taken for a
+// class or an escape of a pattern.
+var separators = strings.NewReplacer(",", "_", " ", "_", "\n", "_", "\t", "_", "[", "_", "]", "_", `\`, "_")
+
+// ID returns the entry of accept_risks for the finding.
+func (f Finding) ID() string { return string(f.Risk) + ":" + separators.Replace(f.Object) }
