@@ -8,10 +8,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
+	"github.com/gofrs/flock"
 )
 
 // installer can install one CLI.
@@ -100,25 +99,15 @@ func lock(ctx context.Context, dir string, progress func(string)) (unlock func()
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	file, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
+
+	file := flock.New(filepath.Join(dir, "lock"))
+	locked, err := file.TryLock()
+	if err == nil && !locked {
+		progress("Another process is installing it. Waiting for that.")
+		_, err = file.TryLockContext(ctx, 100*time.Millisecond)
+	}
 	if err != nil {
 		return nil, err
 	}
-	waits := false
-	err = poll.Until(ctx, 100*time.Millisecond, time.Second, func() (bool, error) {
-		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if !errors.Is(err, syscall.EWOULDBLOCK) {
-			return err == nil, err
-		}
-		if !waits {
-			progress("Another process is installing it. Waiting for that.")
-			waits = true
-		}
-		return false, nil
-	})
-	if err != nil {
-		_ = file.Close()
-		return nil, err
-	}
-	return func() { _ = file.Close() }, nil
+	return func() { _ = file.Unlock() }, nil
 }

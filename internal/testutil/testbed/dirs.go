@@ -7,8 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/gofrs/flock"
 )
 
 const (
@@ -57,8 +58,8 @@ func isMounted(path, mounts string) bool {
 func sweep() {
 	locks, _ := filepath.Glob(filepath.Join(clustersDir(), dirPrefix+"*", ownerLock))
 	for _, path := range locks {
-		unlock, err := tryLockFile(path)
-		if err != nil {
+		owner := flock.New(path)
+		if ended, _ := owner.TryLock(); !ended {
 			continue
 		}
 		dir := filepath.Dir(path)
@@ -66,7 +67,7 @@ func sweep() {
 		if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()) > keepLogs {
 			_ = os.RemoveAll(dir)
 		}
-		unlock()
+		_ = owner.Unlock()
 	}
 }
 
@@ -90,21 +91,10 @@ func cacheDir() (string, error) {
 
 // lockFile waits for the exclusive lock of a file and creates the file if it is missing. unlock or
 // the end of the process releases the lock.
-func lockFile(path string) (unlock func(), err error) { return flock(path, syscall.LOCK_EX) }
-
-// tryLockFile is lockFile without the wait. It returns syscall.EWOULDBLOCK if another process has the lock.
-func tryLockFile(path string) (unlock func(), err error) {
-	return flock(path, syscall.LOCK_EX|syscall.LOCK_NB)
-}
-
-func flock(path string, how int) (unlock func(), err error) {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	if err := syscall.Flock(int(f.Fd()), how); err != nil {
-		_ = f.Close()
+func lockFile(path string) (unlock func(), err error) {
+	file := flock.New(path)
+	if err := file.Lock(); err != nil {
 		return nil, fmt.Errorf("lock %s: %w", path, err)
 	}
-	return func() { _ = f.Close() }, nil
+	return func() { _ = file.Unlock() }, nil
 }

@@ -10,7 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"syscall"
+
+	"github.com/gofrs/flock"
 )
 
 const (
@@ -33,7 +34,8 @@ type portBlocks struct {
 	mu sync.Mutex
 	// next to end are the ports that are left in the last block.
 	next, end int
-	unlock    []func()
+	// locks keeps the garbage collector from closing their files.
+	locks []*flock.Flock
 }
 
 func (p *portBlocks) take() (int, error) {
@@ -60,12 +62,14 @@ func (p *portBlocks) lockBlock() error {
 	}
 	for _, block := range rand.Perm((ephemeralStart() - firstPort) / portsInBlock) {
 		first := firstPort + block*portsInBlock
-		unlock, err := tryLockFile(filepath.Join(dir, fmt.Sprintf("ports-%d.lock", first)))
-		if err == nil {
-			p.next, p.end, p.unlock = first, first+portsInBlock, append(p.unlock, unlock)
-		}
-		if !errors.Is(err, syscall.EWOULDBLOCK) {
+		file := flock.New(filepath.Join(dir, fmt.Sprintf("ports-%d.lock", first)))
+		locked, err := file.TryLock()
+		if err != nil {
 			return err
+		}
+		if locked {
+			p.next, p.end, p.locks = first, first+portsInBlock, append(p.locks, file)
+			return nil
 		}
 	}
 	return errors.New("no free port on " + loopback)

@@ -39,8 +39,8 @@ func TestProcessesHaveTheirOwnPorts(t *testing.T) {
 			seen[port] = true
 		}
 	}
-	for _, unlock := range append(one.unlock, other.unlock...) {
-		unlock()
+	for _, file := range append(one.locks, other.locks...) {
+		_ = file.Unlock()
 	}
 }
 

@@ -10,7 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
+
+	"github.com/gofrs/flock"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -49,19 +50,9 @@ func stateDir() (string, error) {
 // tryLock tries to take the lock that the cluster process holds while it runs. A process ID is not
 // enough, because the system may have reused it.
 func tryLock(dir string) (release func(), taken bool, err error) {
-	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		return nil, false, err
-	}
-	err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-	if err == nil {
-		return func() { _ = f.Close() }, true, nil
-	}
-	_ = f.Close()
-	if errors.Is(err, syscall.EWOULDBLOCK) {
-		return nil, false, nil
-	}
-	return nil, false, err
+	file := flock.New(filepath.Join(dir, "lock"))
+	taken, err = file.TryLock()
+	return func() { _ = file.Unlock() }, taken, err
 }
 
 // readState returns the state of the running cluster. running is false if there is none.
