@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 
 // Package terraformcli finds a Terraform or OpenTofu CLI for tests, the demo and benchmarks, and
-// installs one where there is none.
+// installs one where there is none. It also builds the provider and points the CLI at it.
 package terraformcli
 
 import (

@@ -3,14 +3,9 @@
 package terraformcli
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"fmt"
 	"net"
 	"net/http"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -59,12 +54,12 @@ func downloadClient() *http.Client {
 
 // openTofuInstaller builds OpenTofu from its Go module, in the version that tools/tofu pins.
 func openTofuInstaller(ctx context.Context) (installer, error) {
-	modfile, err := goOutput(ctx, "", "env", "GOMOD")
+	root, err := Root(ctx)
 	if err != nil {
 		return installer{}, err
 	}
-	source := filepath.Join(filepath.Dir(modfile), "tools", "tofu")
-	pinned, err := goOutput(ctx, source, "list", "-m", "-f", "{{.Version}}", openTofuModule)
+	source := filepath.Join(root, "tools", "tofu")
+	pinned, err := output(goCommand(ctx, source, "list", "-m", "-f", "{{.Version}}", openTofuModule))
 	if err != nil {
 		return installer{}, err
 	}
@@ -74,28 +69,11 @@ func openTofuInstaller(ctx context.Context) (installer, error) {
 		notice: "Building OpenTofu " + pinned + " from source, once. This takes about 12 minutes on 2 cores.",
 		install: func(ctx context.Context, dir string) error {
 			// Without the flag the version ends in -dev.
-			_, err := goOutput(ctx, source, "build", "-trimpath", "-ldflags=-s -w -X "+openTofuModule+"/version.dev=no",
+			build := goCommand(ctx, source, "build", "-trimpath", "-ldflags=-s -w -X "+openTofuModule+"/version.dev=no",
 				"-o", filepath.Join(dir, OpenTofu), openTofuModule+"/cmd/tofu")
+			build.Env = append(build.Environ(), "CGO_ENABLED=0")
+			_, err := output(build)
 			return err
 		},
 	}, nil
-}
-
-// goOutput runs the go command in a directory and returns its output. An interrupt lets it clean
-// up.
-func goOutput(ctx context.Context, dir string, args ...string) (string, error) {
-	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &stdout, &stderr
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
-	cmd.WaitDelay = 10 * time.Second
-	if err := cmd.Run(); err != nil {
-		var exit *exec.ExitError
-		if errors.As(err, &exit) && stderr.Len() > 0 {
-			return "", errors.New(strings.TrimSpace(stderr.String()))
-		}
-		return "", fmt.Errorf("go %s: %w", args[0], err)
-	}
-	return strings.TrimSpace(stdout.String()), nil
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -167,9 +168,8 @@ func (c course) workspace(binary string) (string, error) {
 		quoted = append(quoted, fmt.Sprintf("%q", server))
 	}
 	files := map[string]string{
-		"main.tf": fmt.Sprintf(configuration, strings.Join(quoted, ", "), c.subject.resources),
-		"cli.tfrc": fmt.Sprintf("provider_installation {\n  dev_overrides { \"kafka-layout/kafka\" = %q }\n  direct {}\n}\n",
-			filepath.Dir(binary)),
+		"main.tf":  fmt.Sprintf(configuration, strings.Join(quoted, ", "), c.subject.resources),
+		"cli.tfrc": terraformcli.DevOverrides(filepath.Dir(binary)),
 	}
 	for name, content := range files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {

@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
 )
 
 // sample is the measurement of one command, including its providers.
@@ -34,14 +36,11 @@ type providers struct {
 
 // build builds both providers without debug information, like a release.
 func build(ctx context.Context, dir string) (ours, floor string, err error) {
-	for name, pkg := range map[string]string{"ours": ".", "floor": "./tools/cmd/bench/floor"} {
-		out := filepath.Join(dir, name, "terraform-provider-kafka")
-		cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", out, pkg)
-		if text, err := cmd.CombinedOutput(); err != nil {
-			return "", "", fmt.Errorf("build %s: %w\n%s", pkg, err, text)
-		}
+	if ours, err = terraformcli.BuildProvider(ctx, ".", filepath.Join(dir, "ours")); err != nil {
+		return "", "", err
 	}
-	return filepath.Join(dir, "ours", "terraform-provider-kafka"), filepath.Join(dir, "floor", "terraform-provider-kafka"), nil
+	floor, err = terraformcli.BuildProvider(ctx, "./tools/cmd/bench/floor", filepath.Join(dir, "floor"))
+	return ours, floor, err
 }
 
 // terraform runs and measures one command.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -51,23 +50,11 @@ func (d *demo) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := buildProvider(ctx, d.bin); err != nil {
+	if _, err := terraformcli.BuildProvider(ctx, ".", d.bin); err != nil {
 		return err
 	}
 	d.terraform = found.Path
 	d.say("The provider is built. The CLI is %s, %s.", found.Version, found.Path)
-	return nil
-}
-
-// buildProvider builds the provider into a directory.
-func buildProvider(ctx context.Context, dir string) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-o", filepath.Join(dir, "terraform-provider-kafka"), ".")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("build the provider: %w\n%s", err, out)
-	}
 	return nil
 }
 

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
 )
 
 // stopTimeout is the time that an interrupted CLI has to exit before it is killed.
@@ -35,25 +37,13 @@ type cli struct {
 // newCLI returns a CLI that runs in dir. bin is the directory of the provider binary, and rc is the
 // CLI configuration file to write.
 func newCLI(path, dir, bin, rc string, servers []string) (*cli, error) {
-	config := fmt.Sprintf("provider_installation {\n  dev_overrides {\n    \"kafka-layout/kafka\" = %q\n  }\n  direct {}\n}\n", bin)
-	if err := os.WriteFile(rc, []byte(config), 0o600); err != nil {
+	if err := os.WriteFile(rc, []byte(terraformcli.DevOverrides(bin)), 0o600); err != nil {
 		return nil, err
 	}
-	env := append(cleanEnvironment(os.Environ()),
+	env := append(terraformcli.CleanEnvironment(os.Environ()),
 		"TF_CLI_CONFIG_FILE="+rc, "TF_IN_AUTOMATION=1", "TF_INPUT=0", "CHECKPOINT_DISABLE=1",
 		"KAFKA_BOOTSTRAP_SERVERS="+strings.Join(servers, ","))
 	return &cli{path: path, dir: dir, env: env}, nil
-}
-
-// cleanEnvironment removes the variables that configure Terraform or the provider.
-func cleanEnvironment(environment []string) []string {
-	var clean []string
-	for _, variable := range environment {
-		if !strings.HasPrefix(variable, "TF_") && !strings.HasPrefix(variable, "KAFKA_") {
-			clean = append(clean, variable)
-		}
-	}
-	return clean
 }
 
 // run runs the CLI and returns its output and exit code. It returns an error if the CLI was

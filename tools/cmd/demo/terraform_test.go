@@ -10,6 +10,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
 )
 
 func TestParseChangesLeavesOutUnchangedResources(t *testing.T) {
@@ -33,7 +35,7 @@ func TestParseChangesLeavesOutUnchangedResources(t *testing.T) {
 }
 
 func TestCleanEnvironment(t *testing.T) {
-	got := cleanEnvironment([]string{"PATH=/bin", "TF_LOG=TRACE", "KAFKA_BOOTSTRAP_SERVERS=production:9092", "HOME=/"})
+	got := terraformcli.CleanEnvironment([]string{"PATH=/bin", "TF_LOG=TRACE", "KAFKA_BOOTSTRAP_SERVERS=production:9092", "HOME=/"})
 	if want := []string{"PATH=/bin", "HOME=/"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

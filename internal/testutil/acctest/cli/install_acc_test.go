@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -100,7 +101,7 @@ func TestAccInstallIntoPluginDirectory(t *testing.T) {
 // makeInstall runs make install for a plugin directory, and returns the version constraint of README.md.
 func makeInstall(t *testing.T, plugins string) (version string) {
 	t.Helper()
-	root, err := Root(t.Context())
+	root, err := terraformcli.Root(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +119,7 @@ func makeInstall(t *testing.T, plugins string) (version string) {
 // version.
 func mirrorRelease(t *testing.T, mirror string) (version string) {
 	t.Helper()
-	root, err := Root(t.Context())
+	root, err := terraformcli.Root(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,7 +131,7 @@ func mirrorRelease(t *testing.T, mirror string) (version string) {
 	if err := os.MkdirAll(packed, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	prefix, suffix := binaryName+"_", fmt.Sprintf("_%s_%s.zip", runtime.GOOS, runtime.GOARCH)
+	prefix, suffix := terraformcli.ProviderName+"_", fmt.Sprintf("_%s_%s.zip", runtime.GOOS, runtime.GOARCH)
 	released, err := filepath.Glob(filepath.Join(root, "dist", prefix+"*"+suffix))
 	if err != nil {
 		t.Fatal(err)
@@ -138,7 +139,7 @@ func mirrorRelease(t *testing.T, mirror string) (version string) {
 	if len(released) == 0 {
 		const packedHere = "0.0.1-packed"
 		t.Log("dist/ has no release zip: the binary under test is packed as one")
-		if err := pack(filepath.Join(packed, prefix+packedHere+suffix), Provider(t), binaryName+"_v"+packedHere); err != nil {
+		if err := pack(filepath.Join(packed, prefix+packedHere+suffix), Provider(t), terraformcli.ProviderName+"_v"+packedHere); err != nil {
 			t.Fatal(err)
 		}
 		return packedHere

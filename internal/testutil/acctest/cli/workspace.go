@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
 )
 
 // commandTimeout is the time after which a command is killed and its test fails.
@@ -31,8 +33,7 @@ type Workspace struct {
 func New(t testing.TB) *Workspace {
 	t.Helper()
 	w := Bare(t)
-	w.ConfigureCLI(fmt.Sprintf("provider_installation {\n  dev_overrides {\n    \"kafka-layout/kafka\" = %q\n  }\n  direct {}\n}\n",
-		filepath.ToSlash(filepath.Dir(Provider(t)))))
+	w.ConfigureCLI(terraformcli.DevOverrides(filepath.Dir(Provider(t))))
 	return w
 }
 
@@ -127,7 +128,7 @@ func (w *Workspace) Start(args ...string) *Process {
 	p := &Process{w: w, name: "terraform " + strings.Join(args, " "), cancel: cancel, started: time.Now()}
 	p.cmd = exec.CommandContext(ctx, w.terraform, args...)
 	p.cmd.Dir = w.dir
-	p.cmd.Env = append(cleanEnvironment(), w.env...)
+	p.cmd.Env = append(terraformcli.CleanEnvironment(os.Environ()), w.env...)
 	p.cmd.Stdout, p.cmd.Stderr = &p.stdout, &p.stderr
 	ownGroup(p.cmd)
 	if err := p.cmd.Start(); err != nil {
@@ -171,17 +172,6 @@ func (p *Process) Wait() *Result {
 	}
 	p.w.t.Logf("%s: exit code %d after %.1f s", p.name, r.Code, time.Since(p.started).Seconds())
 	return r
-}
-
-// cleanEnvironment returns the environment without variables that affect Terraform or the provider.
-func cleanEnvironment() []string {
-	var env []string
-	for _, variable := range os.Environ() {
-		if !strings.HasPrefix(variable, "TF_") && !strings.HasPrefix(variable, "KAFKA_") {
-			env = append(env, variable)
-		}
-	}
-	return env
 }
 
 const raceLog = "data-race"

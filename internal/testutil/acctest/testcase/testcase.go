@@ -20,7 +20,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/terraform"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
 )
 
 // Factories run the provider in the process of the test.
@@ -36,7 +36,7 @@ func ProviderBlock(brokers []string) string {
 // Example returns an example of a resource from the documentation.
 func Example(t testing.TB, typeName, file string) string {
 	t.Helper()
-	root, err := cli.Root(t.Context())
+	root, err := terraformcli.Root(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
