@@ -129,15 +129,39 @@ func TestAllGuidesAreListed(t *testing.T) {
 	if err != nil || len(guides) < 20 {
 		t.Fatalf("%d guides: %v", len(guides), err)
 	}
-	for page, directory := range map[string]string{"README.md": "docs/guides/", "templates/index.md.tmpl": "guides/"} {
+	for page, link := range map[string]string{
+		"README.md":               "](docs/guides/%s.md)",
+		"templates/index.md.tmpl": "]({{$docs}}/guides/%s)",
+	} {
 		text, err := os.ReadFile(filepath.Join(root, page))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, guide := range guides {
-			if link := "](" + directory + strings.TrimSuffix(filepath.Base(guide), ".tmpl") + ")"; !strings.Contains(string(text), link) {
+			name, _, _ := strings.Cut(filepath.Base(guide), ".")
+			if !strings.Contains(string(text), fmt.Sprintf(link, name)) {
 				t.Errorf("%s has no link to %s", page, guide)
 			}
+		}
+	}
+}
+
+// The Registry groups its sidebar by subcategory, so a misspelled one would add a group.
+func TestPagesHaveASubcategory(t *testing.T) {
+	subcategory := regexp.MustCompile(
+		`(?m)^subcategory: "(Get started|Topics and configs|Replicas and brokers|Access|Production|Reference)"$`)
+	pages, err := filepath.Glob(filepath.Join(root, "docs/*/*.md"))
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("%d pages: %v", len(pages), err)
+	}
+
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !subcategory.Match(text) {
+			t.Errorf("%s has no line that matches %s", page, subcategory)
 		}
 	}
 }

@@ -13,9 +13,9 @@ import (
 
 var defaultRow = regexp.MustCompile("(?m)^\\| `([a-z.]+)` \\|.*?\\| `([^`]+)` \\|")
 
-// The guide "Common topic configs" has Kafka's defaults.
+// The table "Common topic configs" has Kafka's defaults.
 func TestTopicConfigDefaults(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(root, "templates/guides/topic-configs.md"))
+	page, err := os.ReadFile(filepath.Join(root, "templates/guides/how-configs-are-managed.md.tmpl"))
 	if err != nil {
 		t.Fatal(err)
 	}
