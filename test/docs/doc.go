@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-// Package docs tests that the documentation is right. It applies every Terraform block of every page to
+// Package docs tests that the documentation is right. It applies the Terraform blocks of the pages to
 // real brokers.
 //
 //	blocks_test.go   finds the blocks, and lists those that are not applied, with the reason
