@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 
 // Package functions has the functions of the provider, such as provider::kafka::rebalance. They
-// compute replica assignments and never connect to a cluster. The algorithms are in package
+// compute replica assignments, convert units, and never connect to a cluster. The algorithms are in package
 // placement; values.go converts between its types and those of Terraform.
 package functions
 
@@ -24,6 +24,7 @@ func All() []func() function.Function {
 	var all []func() function.Function
 	for _, f := range []pureFunction{
 		spreadReplicas, rebalance, rebalanceCluster, replaceBroker, checkAssignment, reassignmentJSONDecode, reassignmentJSONEncode,
+		toMilliseconds, toBytes,
 	} {
 		all = append(all, func() function.Function { return f })
 	}

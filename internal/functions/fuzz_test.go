@@ -38,3 +38,17 @@ func FuzzReassignmentJSON(f *testing.F) {
 		}
 	})
 }
+
+// A text is invalid, or a number that is not negative.
+func FuzzUnits(f *testing.F) {
+	for _, text := range []string{"7d", "1h30m", "1.5GiB", "8192PiB", "-1", ""} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		for _, q := range []quantity{durations, byteSizes} {
+			if n, err := q.parse(text); err == nil && n < 0 {
+				t.Errorf("The %s %q is %d", q.name, text, n)
+			}
+		}
+	})
+}
