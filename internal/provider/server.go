@@ -23,7 +23,7 @@ import (
 // interrupted actions (StopProvider), and releases the context of a request after the response.
 //
 // The framework (1.19) keeps the context of each request, with its loggers, until Terraform stops
-// the provider. That is about 50 kB for each resource of a plan, or 300 MB for 5000. Only requests
+// the provider. Its memory would therefore grow with each resource of a plan. Only requests
 // that Terraform sends for each resource get a context that can be released.
 func NewServer(version string) func() tfprotov6.ProviderServer {
 	kafka := newProvider(version)

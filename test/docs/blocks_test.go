@@ -53,7 +53,6 @@ var exceptions = []struct {
 	{`source = "../modules/access"`, elsewhere, "TestAccAccessModules applies it"},
 	{`source = "../modules/balance"`, elsewhere, "TestAccBalanceModule applies it"},
 	{"provider::kafka::", elsewhere, "TestAccFunctions_examples or TestAccBalanceModule applies it"},
-	{"yamldecode(file(", elsewhere, "TestAccPlatformExample applies it"},
 	{"output \"name\" {\n  value = kafka_topic.topic.name", elsewhere, "TestAccPlatformExample applies it"},
 	{"alias             = \"us\"", validated, "needs two clusters"},
 	{"action \"kafka_", elsewhere, "needs Terraform 1.14, and the tests of the actions run it"},
@@ -99,8 +98,11 @@ func blocks(t *testing.T) map[test][]block {
 	return all
 }
 
-// Every example is on a page, because these tests find it there. TestAccDemo_story applies the one of the
-// demo.
+// unlisted matches the examples that no page prints. TestAccDemo_story, TestAccPlatformExample and
+// TestAccAccessModules apply them.
+var unlisted = regexp.MustCompile(`examples/(demo|platform|modules/connect-worker)/`)
+
+// Every other example is on a page, because these tests find it there.
 func TestExamplesAreOnPages(t *testing.T) {
 	var pages strings.Builder
 	for _, all := range blocks(t) {
@@ -109,7 +111,7 @@ func TestExamplesAreOnPages(t *testing.T) {
 		}
 	}
 	err := filepath.WalkDir(filepath.Join(root, "examples"), func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || filepath.Ext(path) != ".tf" || strings.Contains(path, "examples/demo/") {
+		if err != nil || filepath.Ext(path) != ".tf" || unlisted.MatchString(path) {
 			return err
 		}
 		text, err := os.ReadFile(path)
