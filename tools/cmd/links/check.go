@@ -105,13 +105,18 @@ func (c *checker) problem(page, target, anchor string) string {
 
 // registryProblem returns why a relative link in docs/ works on GitHub only, or "". The Registry
 // shows docs/guides/x.md as .../latest/docs/guides/x, has no other files, and cannot follow paths
-// that leave docs/ and come back.
+// that leave docs/ and come back. The address of the overview, .../latest/docs, has no final slash,
+// so its relative links would lose "docs".
 func registryProblem(page, link, target string) string {
 	if !strings.HasPrefix(page, "docs/") || strings.Contains(link, "://") || strings.HasPrefix(link, "#") {
 		return ""
 	}
 	if !strings.HasPrefix(target, "docs/") || path.Ext(target) != ".md" {
 		return fmt.Sprintf("the Terraform Registry has no such page, link to %s/blob/main/%s", repository, target)
+	}
+	if page == "docs/index.md" {
+		name := strings.TrimSuffix(strings.TrimPrefix(target, "docs/"), ".md")
+		return fmt.Sprintf("relative links fail on the overview of the Terraform Registry, link to %s/%s", registry, name)
 	}
 	shortest, err := filepath.Rel(path.Dir(page), target)
 	if file, _, _ := strings.Cut(link, "#"); err == nil && path.Clean(file) != filepath.ToSlash(shortest) {

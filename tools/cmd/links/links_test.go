@@ -38,7 +38,7 @@ func TestLinksThatWork(t *testing.T) {
 			"https://kafka.apache.org/nothing", repository + "/issues", repository + "#install-a-build",
 		},
 		"docs/index.md": {
-			"guides/connect.md#connect", "#nestedatt--tls", repository + "/blob/main/LICENSE", registry + "/guides/connect", registry + "#provider",
+			"#nestedatt--tls", repository + "/blob/main/LICENSE", registry + "/guides/connect#connect", registry + "#provider",
 		},
 		"docs/guides/connect.md": {"../index.md#provider", "connect.md", "./connect.md"},
 	} {
@@ -61,7 +61,8 @@ func TestLinksThatAreBroken(t *testing.T) {
 		{"docs/index.md", "guides/connect", "there is no file"},
 		{"docs/index.md", "../LICENSE", "link to " + repository + "/blob/main/LICENSE"},
 		{"docs/index.md", "picture.png", "the Terraform Registry has no such page"},
-		{"docs/index.md", "../docs/guides/connect.md", "needs the shortest path, guides/connect.md"},
+		{"docs/index.md", "guides/connect.md#connect", "link to " + registry + "/guides/connect"},
+		{"docs/guides/connect.md", "../../docs/index.md", "needs the shortest path, ../index.md"},
 		{"docs/guides/connect.md", "/docs/index.md", "not a path in the repository"},
 	} {
 		if got := brokenLink(t, c.page, c.link); !strings.Contains(got, c.problem) {
