@@ -28,6 +28,8 @@ const (
 	attrPlanValidation   = "plan_validation"
 	attrUnmanagedKeys    = "unmanaged_keys"
 	attrDeletableTopics  = "deletable_topics"
+	attrFailOnRisks      = "fail_on_risks"
+	attrAcceptRisks      = "accept_risks"
 	attrTLS              = "tls"
 	attrSASL             = "sasl"
 
@@ -87,6 +89,23 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 					"The plan warns for each, except with `-replace` or `replace_triggered_by`. " +
 					"A pattern never matches an internal topic. Default: none. " +
 					"Environment variable: `KAFKA_DELETABLE_TOPICS`, separated by commas.",
+			},
+			attrFailOnRisks: schema.SetAttribute{
+				ElementType: types.StringType,
+				Optional:    true,
+				Validators:  []validator.Set{setvalidator.ValueStringsAre(riskValidator)},
+				MarkdownDescription: "Risks that fail the plan instead of causing a warning: `data_loss`, `unread_data_loss`, " +
+					"`outage`, `lockout` and `key_order`. `data_loss` includes `unread_data_loss`. The plan also fails if it " +
+					"cannot check one of these risks. While the value is unknown, all risks fail. Default: none. " +
+					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas.",
+			},
+			attrAcceptRisks: schema.SetAttribute{
+				ElementType: types.StringType,
+				Optional:    true,
+				Validators:  []validator.Set{setvalidator.ValueStringsAre(acceptedRiskValidator)},
+				MarkdownDescription: "Exceptions to `fail_on_risks` that stay warnings. Each is `<name>:<object>` from the last " +
+					"line of the message, such as `unread_data_loss:orders`, or a pattern such as `*:test-*`. Default: none. " +
+					"Environment variable: `KAFKA_ACCEPT_RISKS`, separated by commas.",
 			},
 			attrTLS:          tlsAttribute(),
 			attrSASL:         saslAttribute(),

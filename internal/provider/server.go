@@ -71,7 +71,7 @@ func (s *server) ConfigureProvider(ctx context.Context, req *tfprotov6.Configure
 		return nil, err
 	}
 
-	s.command().SawConfigure(ctx, former, req.ClientCapabilities)
+	s.command().SawConfigure(ctx, former, req)
 	if s.command().ExpectsPlan() {
 		resp.Diagnostics = append(resp.Diagnostics, s.provider.checkSettings(ctx)...)
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -16,6 +17,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider/credentials"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // settingsOf converts the values of the provider block and the environment for the resources and the
@@ -23,9 +25,12 @@ import (
 func settingsOf(ctx context.Context, b block) (run *shared.Run, client kafkaapi.Options, diags diag.Diagnostics) {
 	run = &shared.Run{}
 	run.Reassignment, run.ThrottleUnknown = reassignmentSettings(b.nested(attrReassignment), &diags)
-	run.DeletableTopics = patterns(b.value(attrDeletableTopics), &diags)
+	run.DeletableTopics = checkedList(b.value(attrDeletableTopics), configset.CheckGlob, &diags)
+	run.Risks = riskPolicy(b, &diags)
+
+	mayBeUnknown := []string{attrDeletableTopics, attrFailOnRisks, attrAcceptRisks}
 	for _, attribute := range b.unknown() {
-		if !strings.HasPrefix(attribute, attrReassignment) && attribute != attrDeletableTopics {
+		if !strings.HasPrefix(attribute, attrReassignment) && !slices.Contains(mayBeUnknown, attribute) {
 			// Its environment variable is not read, because that may name another cluster.
 			run.Offline = fmt.Sprintf("The provider's %s is not known yet, because it comes from a resource that is still to be created, "+
 				"so the provider cannot connect to the cluster. Apply that resource first (terraform apply -target), or give %s a value that is known at plan.", attribute, attribute)
@@ -58,18 +63,34 @@ func settingsOf(ctx context.Context, b block) (run *shared.Run, client kafkaapi.
 	}
 
 	run.PlanValidation = parse(b.value(attrPlanValidation), shared.ValidationError, parsePlanValidation, &diags)
-	run.UnmanagedKeys = patterns(b.value(attrUnmanagedKeys), &diags)
+	run.UnmanagedKeys = checkedList(b.value(attrUnmanagedKeys), configset.CheckGlob, &diags)
 	return run, client, diags
 }
 
-// patterns returns the known elements of a set of names or patterns.
-func patterns(v value, diags *diag.Diagnostics) configset.Globs {
-	for _, pattern := range v.list() {
-		if err := configset.CheckGlob(pattern); err != nil {
+// checkedList returns the known elements of a set, and reports the invalid ones.
+func checkedList(v value, check func(string) error, diags *diag.Diagnostics) []string {
+	for _, element := range v.list() {
+		if err := check(element); err != nil {
 			diags.Append(v.invalid(err))
 		}
 	}
 	return v.list()
+}
+
+// riskPolicy returns fail_on_risks and accept_risks. An unknown value counts as the strictest one, because the
+// apply does not check risks.
+func riskPolicy(b block, diags *diag.Diagnostics) risk.Policy {
+	policy := risk.Policy{Accept: checkedList(b.value(attrAcceptRisks), risk.CheckAccepted, diags)}
+
+	failOn := b.value(attrFailOnRisks)
+	for _, name := range checkedList(failOn, risk.CheckName, diags) {
+		policy.FailOn = append(policy.FailOn, risk.Name(name))
+	}
+	if failOn.unknown {
+		policy.FailOn = risk.Names()
+	}
+
+	return policy
 }
 
 // reassignmentSettings returns the limits for reassignments. An unknown value counts as not set: that

@@ -128,6 +128,8 @@ func TestInvalidVariableIsAnErrorAtItsAttribute(t *testing.T) {
 		"KAFKA_BOOTSTRAP_SERVERS": {"kafka", "kafka:", ":9092", "kafka:0", "kafka:65536", "kafka:9092,kafka", "http://kafka:9092", "::1:9092"},
 		"KAFKA_REQUEST_TIMEOUT":   {"soon", "0s", "-1s", "30"},
 		"KAFKA_PLAN_VALIDATION":   {"ERROR", "never"},
+		"KAFKA_FAIL_ON_RISKS":     {"all", "outage,dataloss"},
+		"KAFKA_ACCEPT_RISKS":      {"orders", "data_loss:", "loss:orders", "outage:a["},
 		"KAFKA_DELETABLE_TOPICS":  {"a["},
 		"KAFKA_UNMANAGED_KEYS":    {"a[", "x,b[c"},
 	} {

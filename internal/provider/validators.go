@@ -22,6 +22,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // The functions of this file check values in the configuration and in the environment.
@@ -114,6 +115,9 @@ var (
 	durationValidator  = ruleOf("Invalid duration", func(text string) error { _, err := parseDuration(text); return err })
 	mechanismValidator = ruleOf("Invalid sasl.mechanism", checkMechanism)
 	tokenURLValidator  = ruleOf("Invalid token_url", checkTokenURL)
+
+	riskValidator         = ruleOf("Invalid risk", risk.CheckName)
+	acceptedRiskValidator = ruleOf("Invalid risk", risk.CheckAccepted)
 )
 
 // elementRule validates the elements of a list, including those that are null.

@@ -5,6 +5,7 @@ package shared
 import (
 	"context"
 	"crypto/rand"
+	"regexp"
 	"sync"
 	"sync/atomic"
 
@@ -22,12 +23,15 @@ import (
 //	several plans     configured without validation      two resources with one object are not detected
 //	a repeated plan   planned before its first refresh   each resource reports a failed connection
 //
-// No guess turns off the validation by brokers: only a write that Terraform has requested does.
+// No guess turns off the validation by brokers: only a write that Terraform has requested does. Nor does a
+// guess turn off fail_on_risks: see isCertainlyApply.
 type Command struct {
 	// These are set before the first request for a resource.
-	expected   expectation
-	spansPlans bool
+	expected       expectation
+	spansPlans     bool
+	announcesApply bool
 
+	refreshed atomic.Bool
 	validated atomic.Bool
 	applying  atomic.Bool
 	listing   atomic.Bool
@@ -56,10 +60,11 @@ func (c *Command) SawValidation() { c.validated.Store(true) }
 // Terraform allows deferred changes in an apply and not in a plan. OpenTofu allows them in neither, and old
 // versions of both send no capabilities. terraform test and Stacks configure the provider once for several
 // plans and applies, and do not validate the provider block before.
-func (c *Command) SawConfigure(ctx context.Context, former *Command, sent *tfprotov6.ConfigureProviderClientCapabilities) {
+func (c *Command) SawConfigure(ctx context.Context, former *Command, req *tfprotov6.ConfigureProviderRequest) {
 	c.spansPlans = !former.validated.Swap(false)
+	c.announcesApply = defersOnlyInApply.MatchString(req.TerraformVersion)
 
-	switch {
+	switch sent := req.ClientCapabilities; {
 	case sent == nil:
 		c.expected = expectsEither
 	case sent.DeferralAllowed:
@@ -95,6 +100,7 @@ func planToken(ctx context.Context) string {
 // resource first. If it changes, Terraform discards that plan, refreshes the resource and plans it again.
 func (c *Command) SawRefresh(typeName string, id *tfprotov6.ResourceIdentityData) {
 	c.applying.Store(false)
+	c.refreshed.Store(true)
 
 	resource, ok := resourceOf(typeName, id)
 	if !ok {
@@ -141,6 +147,16 @@ func (c *Command) ExpectsPlan() bool { return c.expected == expectsPlan }
 
 // ExpectsApply reports whether the command looks like a single apply, even before its first write.
 func (c *Command) ExpectsApply() bool { return c.expected == expectsApply && !c.spansPlans }
+
+// defersOnlyInApply matches the releases of Terraform that cannot allow deferred changes in a plan: only their
+// experimental builds have -allow-deferral. Check that for each release before you add it.
+var defersOnlyInApply = regexp.MustCompile(`^1\.1[1-5]\.\d+$`)
+
+// isCertainlyApply reports whether the command cannot be a plan. With other versions than those above, that is
+// known only after the first write.
+func (c *Command) isCertainlyApply() bool {
+	return c.IsApplying() || c.announcesApply && c.ExpectsApply() && !c.refreshed.Load()
+}
 
 // FailsAsAWhole reports whether Terraform discards the results of all resources after the error of one. It
 // keeps those of an apply and of other plans, and may write a configuration from those of an import.
