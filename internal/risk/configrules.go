@@ -19,6 +19,14 @@ type configRule struct {
 
 // configRules is the table of all rules about configs. The comment of each function has its reason.
 var configRules = []configRule{
+	{DataLoss, []string{cleanupPolicy, retentionMs}, shorterRetention},
+	{DataLoss, []string{cleanupPolicy, retentionBytes}, smallerRetention},
+	{DataLoss, []string{cleanupPolicy, minCompactionLag}, moreCompaction},
+	{DataLoss, []string{maxCompactionLag}, earlierCompaction},
+	{DataLoss, []string{tombstoneRetention}, shorterTombstones},
+	{DataLoss, []string{remoteStorage, deletesRemote}, endOfTieredStorage},
+	{DataLoss, []string{uncleanElection}, uncleanLeaders},
+
 	// Rules that stop clients or brokers, or shut Terraform out.
 }
 
@@ -62,6 +70,22 @@ type Effect struct {
 	Reason string
 	// Harmless says that the values are fragile and work.
 	Harmless bool
+
+	// reach has the records that a rule about data loss concerns.
+	reach reach
+}
+
+// Keys returns the configs that make the rules about these risks run, sorted.
+func Keys(names ...Name) []string {
+	var keys []string
+	for _, rule := range configRules {
+		if slices.Contains(names, rule.risk) {
+			keys = append(keys, rule.keys...)
+		}
+	}
+
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 // Concerns reports whether a rule about a risk runs for one of the changed configs of a topic or a broker. If

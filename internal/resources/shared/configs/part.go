@@ -136,6 +136,9 @@ type Planned struct {
 	Replicas int
 	// Destroys: the change is that of a destroy.
 	Destroys bool
+	// Incomplete: a part of the configuration is not known until the apply, so only risks can be checked. Values
+	// of the change may be risk.Unknown.
+	Incomplete bool
 }
 
 // verb is the action of a plan or apply on the configs of an entity.

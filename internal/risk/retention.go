@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"math"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+)
+
+// The configs that decide which records Kafka may delete. Others have no rule: segment.ms, segment.bytes and
+// min.cleanable.dirty.ratio only decide when it deletes those, and local.retention.ms and local.retention.bytes
+// only delete segments that tiered storage has.
+const (
+	cleanupPolicy      = "cleanup.policy"
+	retentionMs        = "retention.ms"
+	retentionBytes     = "retention.bytes"
+	minCompactionLag   = "min.compaction.lag.ms"
+	maxCompactionLag   = "max.compaction.lag.ms"
+	tombstoneRetention = "delete.retention.ms"
+	remoteStorage      = "remote.storage.enable"
+	deletesRemote      = "remote.log.delete.on.disable"
+	uncleanElection    = "unclean.leader.election.enable"
+)
+
+// reach describes the records of a partition that Kafka may delete.
+type reach struct {
+	by criterion
+	// limit is in milliseconds for byAge, and in bytes for bySize.
+	limit int64
+	// some says that Kafka deletes only a part of these records, which offsets cannot count.
+	some bool
+}
+
+type criterion int
+
+const (
+	noRecord criterion = iota
+	everyRecord
+	byAge
+	bySize
+	byElection
+)
+
+// olderThan returns the reach of a minimum age for compaction, which ignores timestamps if that is 0.
+func olderThan(ms int64) reach {
+	if ms == 0 {
+		return reach{by: everyRecord, some: true}
+	}
+	return reach{by: byAge, limit: ms, some: true}
+}
+
+// shorterRetention: Kafka deletes segments whose newest record is older than retention.ms.
+func shorterRetention(c ConfigChange) (Effect, bool) {
+	was, will := c.retention(retentionMs)
+	if will < was {
+		return Effect{reach: reach{by: byAge, limit: will}}, true
+	}
+	return Effect{Harmless: true}, c.addsPolicy("delete")
+}
+
+// smallerRetention: Kafka deletes the oldest segments of a partition that is larger than retention.bytes.
+func smallerRetention(c ConfigChange) (Effect, bool) {
+	was, will := c.retention(retentionBytes)
+	if configset.IsTrue(c.was(remoteStorage)) {
+		return Effect{
+			Reason: "The limit includes tiered storage, whose size brokers do not report.",
+			reach:  reach{by: everyRecord, some: true},
+		}, will < was
+	}
+
+	return Effect{
+		Reason: "Kafka deletes the oldest records of each partition that is larger.",
+		reach:  reach{by: bySize, limit: will, some: true},
+	}, will < was
+}
+
+// moreCompaction: compaction removes the former values of a key when they are older than the minimum lag.
+func moreCompaction(c ConfigChange) (Effect, bool) {
+	effect := Effect{
+		Reason: "Kafka deletes the former values of each key earlier.",
+		reach:  olderThan(limitOf(c.will(minCompactionLag))),
+	}
+	if !c.addsPolicy("compact") {
+		return effect, c.lowersForCompaction(minCompactionLag)
+	}
+
+	effect.Reason = "Kafka deletes all but the newest record of each key and all records without a key, " +
+		"and rejects new records without a key."
+	if c.will(minCompactionLag) == "" { // some platforms do not report it
+		effect.reach = olderThan(0)
+	}
+	return effect, true
+}
+
+// earlierCompaction: the maximum lag forces a compaction that Kafka was free to do at any time (KIP-354).
+func earlierCompaction(c ConfigChange) (Effect, bool) {
+	return Effect{
+		Reason:   "Kafka compacts more often, and deletes only records that it may delete already.",
+		Harmless: true,
+	}, c.lowersForCompaction(maxCompactionLag)
+}
+
+// shorterTombstones: a consumer that is further behind than delete.retention.ms keeps deleted keys forever.
+func shorterTombstones(c ConfigChange) (Effect, bool) {
+	return Effect{
+		Reason: "Kafka deletes tombstones earlier, so a slow consumer misses that their keys were deleted.",
+		reach:  olderThan(limitOf(c.will(tombstoneRetention))),
+	}, c.lowersForCompaction(tombstoneRetention)
+}
+
+// endOfTieredStorage: Kafka turns tiered storage off only together with the deletion of its records (KIP-950).
+func endOfTieredStorage(c ConfigChange) (Effect, bool) {
+	ends := configset.IsTrue(c.was(remoteStorage)) && !configset.IsTrue(c.will(remoteStorage))
+	return Effect{
+		Reason: "Kafka deletes all records in tiered storage.",
+		reach:  reach{by: everyRecord, some: true},
+	}, ends && mayBeTrue(c.will(deletesRemote))
+}
+
+// uncleanLeaders: a partition without a leader gets one that lacks the newest records, and the others truncate.
+func uncleanLeaders(c ConfigChange) (Effect, bool) {
+	return Effect{
+		Reason: "If no replica in sync is alive, Kafka elects another one and deletes the records that it lacks.",
+		reach:  reach{by: byElection},
+	}, !configset.IsTrue(c.was(uncleanElection)) && mayBeTrue(c.will(uncleanElection))
+}
+
+// retention returns a limit before and after the change. It has no effect without "delete" in the policy.
+func (c ConfigChange) retention(key string) (was, will int64) {
+	was, will = math.MaxInt64, math.MaxInt64
+	if mayInclude(c.was(cleanupPolicy), "delete") {
+		was = limitOf(c.was(key))
+	}
+	if mayInclude(c.will(cleanupPolicy), "delete") {
+		will = limitOf(c.will(key))
+	}
+	return was, will
+}
+
+func (c ConfigChange) addsPolicy(item string) bool {
+	return !mayInclude(c.was(cleanupPolicy), item) && mayInclude(c.will(cleanupPolicy), item)
+}
+
+func (c ConfigChange) lowersForCompaction(key string) bool {
+	return mayInclude(c.will(cleanupPolicy), "compact") && limitOf(c.will(key)) < limitOf(c.was(key))
+}
+
+func mayInclude(list, item string) bool { return list == Unknown || configset.ListContains(list, item) }
+
+func mayBeTrue(text string) bool { return text == Unknown || configset.IsTrue(text) }
+
+// limitOf orders limits: a negative one means none, and an unknown one may be the lowest. Brokers reject a text
+// that is not a number.
+func limitOf(text string) int64 {
+	if text == Unknown {
+		return 0
+	}
+
+	n, isNumber := configset.Integer(text)
+	if !isNumber || n < 0 {
+		return math.MaxInt64
+	}
+	return n
+}
