@@ -18,6 +18,7 @@ const (
 	apiListReassignments = 46
 	apiDescribeQuorum    = 55 // only with KRaft
 	apiDescribeCluster   = 60
+	apiUnregisterBroker  = 64 // only with KRaft
 )
 
 // firstWithVolumes is the version of DescribeLogDirs that Kafka 3.3 added (KIP-827).
@@ -29,6 +30,8 @@ type Abilities struct {
 	Reassigns bool
 	// ElectsLeaders: it has ElectLeaders.
 	ElectsLeaders bool
+	// UnregistersBrokers: it has UnregisterBroker.
+	UnregistersBrokers bool
 	// AcceptsReplicaLists: it has the requests of Apache Kafka. Other brokers reject or ignore the replica lists of
 	// new partitions.
 	AcceptsReplicaLists bool
@@ -56,6 +59,7 @@ func (c *Client) Abilities() Abilities {
 	return Abilities{
 		Reassigns:           reassigns,
 		ElectsLeaders:       offers(apiElectLeaders),
+		UnregistersBrokers:  offers(apiUnregisterBroker),
 		AcceptsReplicaLists: kRaft && reassigns && !electsItself || zooKeeper && reassigns == offers(apiListReassignments),
 		validatesTopics:     c.transport.IsKRaft() || zooKeeper || electsItself,
 		validatesConfigs:    !previewOfKRaft,

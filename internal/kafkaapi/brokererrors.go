@@ -125,6 +125,7 @@ const (
 	opElectLeaders      = "ElectLeaders"
 	opDescribeLogDirs   = "DescribeLogDirs"
 	opDescribeQuorum    = "DescribeQuorum"
+	opUnregisterBroker  = "UnregisterBroker"
 	opDescribeACLs      = "DescribeAcls"
 	opCreateACLs        = "CreateAcls"
 	opDeleteACLs        = "DeleteAcls"
@@ -206,7 +207,7 @@ func permissionFor(code int16, op string, e Entity) string {
 		return "ALTER_CONFIGS on " + resource
 	case opCreatePartitions:
 		return "ALTER on " + resource
-	case opReassign, opElectLeaders, opCreateACLs, opDeleteACLs, opAlterScram:
+	case opReassign, opElectLeaders, opCreateACLs, opDeleteACLs, opAlterScram, opUnregisterBroker:
 		return "ALTER on Cluster"
 	case opDeleteTopics:
 		return "DELETE on " + resource

@@ -11,6 +11,7 @@
 //	topics           topics.go, createtopics.go, reassignments.go, topicstate.go
 //	access           acls.go, aclprincipals.go, scram.go, quotas.go; canwrite.go and confirm.go check their writes
 //	the cluster      brokers.go, cordons.go; abilities.go: which changes it validates and accepts
+//	an old broker    unregister.go; views.go: whether all brokers agree, and whether they hide topics
 //	a large refresh  prefetch.go: reads before they are asked for; listing.go: all objects of a kind at once
 //	writes           retry.go: repeats a write until it has an outcome, and waits until brokers show it
 //	the protocol     messages.go: the requests that sarama sends; frames.go: those that it cannot express

@@ -61,6 +61,7 @@ func requests(c *Client) map[kmsg.Key]func(context.Context) error {
 		kmsg.DeleteTopics:            write(c.deletionWriter(), deletion{name: "orders"}),
 		kmsg.CreatePartitions:        write(c.partitionsWriter(false), NewPartitions{Topic: "orders", Count: 2}),
 		kmsg.IncrementalAlterConfigs: write(c.alterationWriter(), alteration{Alteration: Alteration{Entity: Topic("orders"), Set: map[string]string{"k": "v"}}}),
+		kmsg.UnregisterBroker:        write(c.unregisterWriter(), 4),
 		kmsg.CreateACLs:              write(c.aclCreations(), aclWrite{}),
 		kmsg.DeleteACLs:              write(c.aclDeletions(), aclWrite{}),
 		kmsg.AlterPartitionAssignments: func(ctx context.Context) error {

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package kafkaapi
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
+)
+
+// ErrNotRegistered means that the controller has no registration of a broker.
+var ErrNotRegistered = errors.New("the broker is not registered")
+
+// UnregisterBroker removes the registration of a broker, and returns when no live broker lists it
+// (UnregisterBroker 64, KRaft only). Kafka also does this for a broker that runs or has replicas.
+func (c *Client) UnregisterBroker(ctx context.Context, id int32) error {
+	err := c.unregisterWriter().run(ctx, []int32{id})[0]
+	if rejected, ok := errors.AsType[*Error](err); ok && rejected.Code == kerr.BrokerIDNotRegistered.Code {
+		return ErrNotRegistered
+	}
+	if err != nil {
+		return err
+	}
+
+	c.awaitShown(ctx, func(ctx context.Context, broker transport.Target) (bool, error) {
+		registered, err := c.transport.IsRegistered(ctx, broker, id)
+		return !registered, err
+	})
+	c.transport.MarkOutdated()
+	return nil
+}
+
+// respondsTimeout limits the wait for a host that no longer exists.
+const respondsTimeout = 5 * time.Second
+
+// Responds reports whether a broker processes requests. A fenced one does if it has only lost its
+// connection to the controller.
+func (c *Client) Responds(ctx context.Context, b Broker) bool {
+	ctx, cancel := context.WithTimeout(ctx, respondsTimeout)
+	defer cancel()
+	return c.transport.Responds(ctx, b.Address)
+}
