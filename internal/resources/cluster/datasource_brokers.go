@@ -7,12 +7,14 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
 	"github.com/hashicorp/terraform-plugin-framework/datasource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 )
 
@@ -22,9 +24,11 @@ type brokers struct {
 
 type brokerWithDirs struct {
 	broker
-	Fenced   types.Bool `tfsdk:"fenced"`
-	Cordoned types.Bool `tfsdk:"cordoned"`
-	LogDirs  []logDir   `tfsdk:"log_dirs"`
+	Fenced   types.Bool  `tfsdk:"fenced"`
+	Cordoned types.Bool  `tfsdk:"cordoned"`
+	Replicas types.Int64 `tfsdk:"replica_count"`
+	Leaders  types.Int64 `tfsdk:"leader_count"`
+	LogDirs  []logDir    `tfsdk:"log_dirs"`
 }
 
 type logDir struct {
@@ -51,6 +55,15 @@ func brokersSchema() schema.Schema {
 		Computed: true,
 		MarkdownDescription: "Whether all online log directories are cordoned, so that the broker gets no new replicas. " +
 			"It is `false` before Kafka 4.3 and if the broker is down.",
+	}
+	all["replica_count"] = schema.Int64Attribute{
+		Computed: true,
+		MarkdownDescription: "Number of replicas on the broker, including those of internal topics and of topics that the principal " +
+			"may not describe. If the broker or one of its log directories is down, it is null without `DESCRIBE` on all topics.",
+	}
+	all["leader_count"] = schema.Int64Attribute{
+		Computed:            true,
+		MarkdownDescription: "Number of partitions that the broker leads, among the topics that the principal may describe.",
 	}
 	all["log_dirs"] = schema.ListNestedAttribute{
 		Computed: true, MarkdownDescription: "Log directories of the broker, sorted by path. The list is empty if the broker is down.",
@@ -79,29 +92,45 @@ func fetchBrokers(ctx context.Context, kafka *kafkaapi.Client, m brokers) (broke
 	if err != nil {
 		return m, err
 	}
-	var live []int32
-	for _, b := range all {
-		if !b.Fenced {
-			live = append(live, b.ID)
-		}
+
+	s := overview.Snapshot{Brokers: all}
+	if s.Topics, err = kafka.AllTopics(ctx); err != nil {
+		return m, err
 	}
+
+	s.LogDirs = kafka.DescribeAllReplicas(ctx, s.LiveBrokers())
 	dirs := map[int32]kafkaapi.BrokerLogDirs{}
-	for _, response := range kafka.DescribeAllReplicas(ctx, live) {
+	for _, response := range s.LogDirs {
 		// A broker may have stopped since it was listed.
 		if response.Err != nil && !errors.Is(response.Err, kafkaapi.ErrBrokerUnavailable) {
 			return m, response.Err
 		}
 		dirs[response.Broker] = response
 	}
+
+	loads := s.Loads()
+	describesAll := sync.OnceValue(func() bool { return kafka.CheckDescribesAllTopics(ctx, s.UnlistedTopics()) == nil })
 	for _, b := range all {
+		replicas := types.Int64Null()
+		if areOnline(dirs[b.ID].Dirs) || describesAll() {
+			replicas = types.Int64Value(int64(loads[b.ID].Replicas))
+		}
+
 		m.Brokers = append(m.Brokers, brokerWithDirs{
 			broker:   brokerOf(b),
 			Fenced:   types.BoolValue(b.Fenced),
 			Cordoned: types.BoolValue(dirs[b.ID].IsCordoned()),
+			Replicas: replicas,
+			Leaders:  types.Int64Value(int64(loads[b.ID].Leaders)),
 			LogDirs:  logDirsOf(dirs[b.ID].Dirs),
 		})
 	}
 	return m, nil
+}
+
+// areOnline reports whether the directories show all replicas of their broker.
+func areOnline(dirs []kafkaapi.LogDir) bool {
+	return len(dirs) > 0 && !slices.ContainsFunc(dirs, func(d kafkaapi.LogDir) bool { return d.Err != nil })
 }
 
 func logDirsOf(all []kafkaapi.LogDir) []logDir {

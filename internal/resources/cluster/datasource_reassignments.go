@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 )
 
@@ -92,13 +93,6 @@ func fetchReassignments(ctx context.Context, kafka *kafkaapi.Client, m reassignm
 // progress returns how many bytes the new replicas have and lack, compared with the leader. Both are
 // null if the size of the leader is unknown.
 func progress(leader kafkaapi.Replica, adding []int32, sizes map[kafkaapi.Replica]int64) (copied, remaining types.Int64) {
-	source, known := sizes[leader]
-	if !known {
-		return types.Int64Null(), types.Int64Null()
-	}
-	done := int64(0)
-	for _, id := range adding {
-		done += min(sizes[kafkaapi.Replica{Topic: leader.Topic, Partition: leader.Partition, Broker: id}], source)
-	}
-	return types.Int64Value(done), types.Int64Value(int64(len(adding))*source - done)
+	has, lacks := overview.Copied(leader, adding, sizes)
+	return types.Int64PointerValue(has), types.Int64PointerValue(lacks)
 }
