@@ -139,6 +139,7 @@ func (p *kafkaProvider) Functions(context.Context) []func() function.Function { 
 func (p *kafkaProvider) Actions(context.Context) []func() action.Action {
 	return []func() action.Action{
 		actions.NewElectLeaders, actions.NewCancelReassignment, actions.NewSetLogLevel,
+		actions.NewWaitForReassignments, actions.NewUnregisterBroker,
 	}
 }
 
