@@ -227,16 +227,17 @@ linters:
             - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/resources
               desc: nothing points back to the resources
 
-        # main serves the provider, or runs the export, and knows nothing below them.
+        # main serves the provider, or runs a command, and knows nothing below them.
         main:
           files: ["${base-path}/main.go"]
           list-mode: lax
           allow:
             - github.com/kafka-layout/terraform-provider-kafka/internal/provider
             - github.com/kafka-layout/terraform-provider-kafka/internal/export
+            - github.com/kafka-layout/terraform-provider-kafka/internal/status
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
-              desc: main knows internal/provider and internal/export alone
+              desc: main knows the provider and the commands alone
 
         # The export uses the provider as Terraform does.
         export:
@@ -247,12 +248,20 @@ linters:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
               desc: the export uses the provider's server and nothing below it
 
-        # Only main, the export and tools build the provider.
+        # The overview of a cluster serves resources, actions and the status command.
+        overview:
+          files: ["**/internal/overview/**"]
+          deny:
+            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/resources
+              desc: nothing points back to the resources
+
+        # Only main, the commands and tools build the provider.
         provider:
           files:
             - "!**/main.go"
             - "!**/internal/provider/**"
             - "!**/internal/export/**"
+            - "!**/internal/status/**"
             - "!**/internal/testutil/acctest/**"
             - "!**/tools/cmd/**"
             - "!$test"

@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/export"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/status"
 )
 
 // Set by the release build through -ldflags.
@@ -28,19 +29,28 @@ const usage = `terraform-provider-kafka is the Terraform provider for Apache Kaf
 
 Usage:
   terraform-provider-kafka export    Write the configuration of an existing cluster
+  terraform-provider-kafka status    Show the brokers and the reassignments
   terraform-provider-kafka [options]
 
 Options:
 `
+
+// untilInterrupt returns the context of a command. A second interrupt ends the process at once.
+func untilInterrupt() context.Context {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, stop)
+	return ctx
+}
 
 func main() {
 	if commit != "" {
 		version += "+" + commit // build metadata, as semantic versioning writes it
 	}
 	if len(os.Args) > 1 && os.Args[1] == "export" {
-		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-		context.AfterFunc(ctx, stop) // a second interrupt ends the process at once
-		os.Exit(export.Run(ctx, version, os.Args[2:], os.Stderr))
+		os.Exit(export.Run(untilInterrupt(), version, os.Args[2:], os.Stderr))
+	}
+	if len(os.Args) > 1 && os.Args[1] == "status" {
+		os.Exit(status.Run(untilInterrupt(), os.Args[2:], os.Stdout, os.Stderr))
 	}
 	flag.Usage = func() {
 		fmt.Fprint(flag.CommandLine.Output(), usage)

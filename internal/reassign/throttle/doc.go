@@ -7,6 +7,7 @@
 //	throttle.go   Throttler, and the account of the throttles that it owns or takes over
 //	set.go        set the throttle of reassignments, and wait until brokers show it
 //	release.go    remove throttles that no reassignment needs any more
+//	unneeded.go   find such throttles in the whole cluster, for the status command
 //	configs.go    the lists of throttled replicas, and the rates of brokers: read, decide, write
 //
 // Entries are set before rates and removed after them. So the remains of a killed apply always show

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package status
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+)
+
+// report is the status of a cluster. Values that could not be read are nil, and Warnings has the reason.
+type report struct {
+	Time              time.Time            `json:"time"`
+	ClusterID         string               `json:"cluster_id"`
+	Brokers           []broker             `json:"brokers"`
+	Reassignments     []overview.Move      `json:"reassignments"`
+	Progress          *overview.Progress   `json:"progress"`
+	UnderReplicated   []overview.Partition `json:"under_replicated_partitions"`
+	UnneededThrottles *throttle.Unneeded   `json:"unneeded_throttles"`
+	Warnings          []string             `json:"warnings"`
+}
+
+type broker struct {
+	ID        int32  `json:"id"`
+	Rack      string `json:"rack"`
+	State     string `json:"state"`
+	Replicas  int    `json:"replica_count"`
+	Leaders   int    `json:"leader_count"`
+	SizeBytes *int64 `json:"size_bytes"`
+}
+
+// The states of a broker.
+const (
+	up          = "up"
+	cordoned    = "cordoned"
+	diskFailed  = "disk_failed"
+	unreachable = "unreachable"
+	down        = "down"
+)
+
+// reader reads successive reports.
+type reader struct {
+	kafka *kafkaapi.Client
+	meter overview.Meter
+	// hidden is why topics may be missing. A denied request is not repeated, because brokers log each one.
+	hidden error
+}
+
+func (from *reader) read(ctx context.Context) (report, error) {
+	s, err := overview.Read(ctx, from.kafka)
+	if err != nil {
+		return report{}, err
+	}
+	cluster, err := from.kafka.Cluster(ctx)
+	if err != nil {
+		return report{}, err
+	}
+
+	r := report{
+		Time:            s.At,
+		ClusterID:       cluster.ID,
+		Brokers:         brokersOf(s),
+		UnderReplicated: s.UnderReplicated(),
+		Warnings:        []string{},
+	}
+	for _, b := range s.LogDirs {
+		r.warn("Sizes are missing", b.Err)
+	}
+
+	if !errors.Is(from.hidden, kafkaapi.ErrNotAuthorized) {
+		from.hidden = from.kafka.CheckDescribesAllTopics(ctx, s.UnlistedTopics())
+	}
+	r.warn("Topics may be missing from the counts and lists", from.hidden)
+
+	r.warn("Reassignments and throttles are unknown", s.MovingErr)
+	if s.MovingErr == nil {
+		moves, progress := from.meter.Measure(s)
+		r.Reassignments, r.Progress = moves, &progress
+		r.UnneededThrottles, err = from.unneededThrottles(ctx, s)
+		r.warn("Not all throttles were checked", err)
+	}
+	return r, ctx.Err()
+}
+
+// warn adds a warning if there is an error. Errors that several brokers return appear once.
+func (r *report) warn(effect string, err error) {
+	if err == nil {
+		return
+	}
+	if text := effect + ": " + shared.Reason(err, nil); !slices.Contains(r.Warnings, text) {
+		r.Warnings = append(r.Warnings, text)
+	}
+}
+
+// unneededThrottles returns nil if it finds none but could not read all configs.
+func (from *reader) unneededThrottles(ctx context.Context, s overview.Snapshot) (*throttle.Unneeded, error) {
+	var topics []string
+	for _, t := range s.Topics {
+		topics = append(topics, t.Name)
+	}
+	var brokers []int32
+	for _, b := range s.LogDirs {
+		if stateOf(b) != unreachable {
+			brokers = append(brokers, b.Broker)
+		}
+	}
+
+	found, err := throttle.FindUnneeded(ctx, from.kafka, topics, brokers, s.Moving)
+	if err != nil && len(found.Topics)+len(found.Brokers) == 0 {
+		return nil, err
+	}
+	return &found, err
+}
+
+// brokersOf returns the brokers in order of their ids. Before Kafka 4.0, only its replicas show a broker
+// that is down.
+func brokersOf(s overview.Snapshot) []broker {
+	all := map[int32]broker{}
+	for id, load := range s.Loads() {
+		all[id] = broker{ID: id, State: down, Replicas: load.Replicas, Leaders: load.Leaders}
+	}
+
+	for _, registered := range s.Brokers {
+		b := all[registered.ID]
+		b.ID, b.Rack, b.State = registered.ID, registered.Rack, down
+		all[b.ID] = b
+	}
+
+	for _, live := range s.LogDirs {
+		b := all[live.Broker]
+		b.State, b.SizeBytes = stateOf(live), sizeOf(live)
+		all[b.ID] = b
+	}
+	return slices.SortedFunc(maps.Values(all), func(a, b broker) int { return cmp.Compare(a.ID, b.ID) })
+}
+
+func stateOf(live kafkaapi.BrokerLogDirs) string {
+	switch {
+	case errors.Is(live.Err, kafkaapi.ErrBrokerUnavailable), errors.Is(live.Err, context.DeadlineExceeded):
+		return unreachable
+	case slices.ContainsFunc(live.Dirs, func(d kafkaapi.LogDir) bool { return d.Err != nil }):
+		return diskFailed
+	case live.IsCordoned():
+		return cordoned
+	}
+	return up
+}
+
+func sizeOf(live kafkaapi.BrokerLogDirs) *int64 {
+	if live.Err != nil {
+		return nil
+	}
+
+	size := int64(0)
+	for _, dir := range live.Dirs {
+		size += dir.Size()
+	}
+	return &size
+}
