@@ -17,28 +17,27 @@ import (
 
 // withDiskSpace returns the tasks whose new replicas fit on the disks of their brokers. The others
 // wait if a reassignment in progress may still free space there. If none involves these brokers,
-// they are rejected.
-func (l *loop) withDiskSpace(ctx context.Context, batch []*task) []*task {
-	checked := func(t *task) []int32 {
-		if t.job.AnyDisk {
-			return nil
-		}
-		return t.Adding()
-	}
-	destinations := map[int32]bool{}
+// they are rejected. dirs were read in this round. If they lack one of the brokers, all are read again.
+func (l *loop) withDiskSpace(ctx context.Context, batch []*task, dirs LogDirs) []*task {
+	destinations, complete := map[int32]bool{}, true
 	for _, t := range batch {
-		for _, id := range checked(t) {
-			destinations[id] = true
+		for _, id := range t.needsSpaceOn() {
+			_, known := dirs.disks[id]
+			destinations[id], complete = true, complete && (known || dirs.silent[id] != nil)
 		}
 	}
 	if len(destinations) == 0 {
 		return batch
 	}
+
 	inProgress := l.inProgress()
-	dirs := l.readLogDirs(ctx, destinations, inProgress)
+	if !complete {
+		dirs = l.readLogDirs(ctx, destinations, inProgress)
+	}
+
 	incoming, involved := incomingOf(inProgress, dirs)
 	return slices.DeleteFunc(batch, func(t *task) bool {
-		adding, shortage := checked(t), ""
+		adding, shortage := t.needsSpaceOn(), ""
 		for _, id := range adding {
 			shortage = cmp.Or(shortage, dirs.Shortage(id, incoming, t.size))
 		}
@@ -54,6 +53,14 @@ func (l *loop) withDiskSpace(ctx context.Context, batch []*task) []*task {
 		}
 		return true
 	})
+}
+
+// needsSpaceOn returns the brokers whose disk space is checked for a task.
+func (t *task) needsSpaceOn() []int32 {
+	if t.job.AnyDisk {
+		return nil
+	}
+	return t.Adding()
 }
 
 // incomingOf returns how many bytes reassignments in progress still have to copy to their new

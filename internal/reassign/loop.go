@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -16,7 +17,7 @@ import (
 
 const (
 	// gatherTime is how long a new job waits for others that start at the same moment, to share its
-	// first requests.
+	// first requests. Two polls are at least so far apart.
 	gatherTime = 20 * time.Millisecond
 	// firstPoll and lastPoll are the shortest and the longest pause between two polls.
 	firstPoll = 50 * time.Millisecond
@@ -41,6 +42,8 @@ type loop struct {
 	*Executor
 	jobs  []*activeJob
 	pause time.Duration
+	// notBefore is the earliest time of the next poll, even if a job wakes the loop.
+	notBefore time.Time
 	// The results of the last poll by topic. lastRead is when a poll last succeeded, failedReads
 	// how many have failed since.
 	states      map[string]kafkaapi.TopicState
@@ -55,7 +58,10 @@ type loop struct {
 
 func newLoop(e *Executor) *loop {
 	now, interval := time.Now(), min(measureInterval, e.settings.StallTimeout/3)
-	return &loop{Executor: e, meter: meter{interval: interval, next: now.Add(interval), loggedAt: now}}
+	return &loop{
+		Executor: e, notBefore: now.Add(gatherTime),
+		meter: meter{interval: interval, next: now.Add(interval), loggedAt: now},
+	}
 }
 
 // run serves jobs until none is left.
@@ -78,7 +84,7 @@ func (l *loop) acceptJobs() bool {
 		return false
 	}
 	l.mu.Unlock()
-	time.Sleep(gatherTime) //nolint:forbidigo // no event says that no other resource will come; a reassignment takes far longer
+	time.Sleep(time.Until(l.notBefore)) //nolint:forbidigo // no event says that no other resource will come; a reassignment takes far longer
 	l.mu.Lock()
 	if len(l.newJobs) > 0 {
 		l.pause, l.lastRead, l.failedReads = firstPoll, time.Now(), 0
@@ -120,6 +126,7 @@ func (l *loop) wait() {
 // runRound reads the topics of all jobs, and then takes the next step of each partition.
 func (l *loop) runRound(ctx, round context.Context) {
 	now := l.read(round)
+	l.notBefore = now.Add(gatherTime)
 	l.measure(ctx, now)
 	ended := map[*activeJob]error{}
 	for _, j := range l.jobs {
@@ -128,9 +135,9 @@ func (l *loop) runRound(ctx, round context.Context) {
 		}
 	}
 	l.updateDetached(now)
-	l.prepare(round)
+	dirs := l.prepare(round)
 	l.end(ctx, round, ended)
-	l.submit(round)
+	l.submit(round, dirs)
 	l.release(round)
 }
 
@@ -253,11 +260,11 @@ func (l *loop) updateDetached(now time.Time) {
 }
 
 // prepare takes over the throttles that earlier applies left on the topics of new jobs, and reads how
-// large their partitions are, because small ones start first.
-func (l *loop) prepare(round context.Context) {
+// large their partitions are, because small ones start first. It returns the log directories for the check of disk space.
+func (l *loop) prepare(round context.Context) (dirs LogDirs) {
 	var earlier []throttle.Earlier
 	var copied []*task
-	leaders := map[int32]bool{}
+	brokers := map[int32]bool{}
 	for _, j := range l.jobs {
 		deleted := errors.Is(l.states[j.Topic].Err, kafkaapi.ErrUnknownTopic) // brokers may still have its rates
 		if j.prepared || j.Until != nil || j.CancelNow || j.seen.Name == "" && !deleted {
@@ -268,21 +275,28 @@ func (l *loop) prepare(round context.Context) {
 		for _, t := range j.tasks {
 			if len(t.Adding()) > 0 && t.seen.Leader >= 0 {
 				copied = append(copied, t)
-				leaders[t.seen.Leader] = true
+				for _, id := range append(t.needsSpaceOn(), t.seen.Leader) {
+					brokers[id] = true
+				}
 			}
 		}
 	}
 	if len(earlier) == 0 {
-		return
+		return dirs
 	}
+
+	var reading sync.WaitGroup
+	reading.Go(func() { dirs = l.readLogDirs(round, brokers, slices.Concat(copied, l.inProgress())) })
 	l.warnings = append(l.warnings, l.throttler.TakeOver(round, earlier)...)
 	l.releasable = true
-	dirs := l.readLogDirs(round, leaders, copied)
+	reading.Wait()
+
 	for _, t := range copied {
 		if size, known := dirs.sizes[t.on(t.seen.Leader)]; known {
 			t.size = size
 		}
 	}
+	return dirs
 }
 
 // end lets jobs return. It cancels the reassignments of those with CancelNow, or with Cancel after an

@@ -16,8 +16,8 @@ import (
 
 // submit sets the throttle of the next reassignments and submits them. It also sets that of
 // reassignments that were in progress before their job.
-func (l *loop) submit(round context.Context) {
-	batch := l.withDiskSpace(round, l.next())
+func (l *loop) submit(round context.Context, dirs LogDirs) {
+	batch := l.withDiskSpace(round, l.next(), dirs)
 	l.setThrottle(round, batch)
 	batch = slices.DeleteFunc(batch, func(t *task) bool { return t.stage != waiting || t.job.ctx.Err() != nil })
 	if len(batch) == 0 || round.Err() != nil {
@@ -33,6 +33,7 @@ func (l *loop) submit(round context.Context) {
 			l.refuse(t, err)
 		default:
 			t.stage, t.rejection = inFlight, err
+			l.notBefore = now.Add(firstPoll) // the next poll decides whether it was accepted
 		}
 	}
 	l.pause = firstPoll

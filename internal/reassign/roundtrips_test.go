@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package reassign
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+)
+
+func TestSmallMoveReadsLogDirsOnceAndOnlyPausesBetweenPolls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &scripted{
+			at:   after(map[int]kafkaapi.TopicState{1: rest(1, 2), 2: rest(1, 3)}),
+			dirs: volumes(func() int64 { return 150 }, 100),
+		}
+		start := time.Now()
+
+		outcome, err := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: swap()})
+		if err != nil || len(outcome.Done) != 1 {
+			t.Fatalf("%+v, %v", outcome, err)
+		}
+		if took := time.Since(start); kafka.asked != 1 || kafka.described != 3 || took > 2*gatherTime+firstPoll {
+			t.Errorf("%d reads of log directories and %d polls in %s", kafka.asked, kafka.described, took)
+		}
+	})
+}
