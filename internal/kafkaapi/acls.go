@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/IBM/sarama"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
@@ -89,6 +90,12 @@ func (c *Client) HasACL(ctx context.Context, acl ACL) (bool, error) {
 	return exists, err
 }
 
+// CanReadACL returns the error of a search for the ACL, for example that the brokers have no authorizer.
+func (c *Client) CanReadACL(ctx context.Context, acl ACL) error {
+	_, err := c.describeACLs(ctx, transport.Target{}, nil, &acl.ResourceName)
+	return err
+}
+
 // AllACLs returns all ACLs that one broker lists, in the order of their fields. It shares the request
 // of HasACL.
 func (c *Client) AllACLs(ctx context.Context) ([]ACL, error) {
@@ -135,15 +142,44 @@ func (c *Client) writeACLs(ctx context.Context, writes []aclWrite) []error {
 	return errs
 }
 
+const (
+	// longACLList is the length from which a list of all ACLs costs more than a search for each write of a batch.
+	longACLList = 5000
+	// maxACLSearches is the largest batch for which this holds.
+	maxACLSearches = 20
+)
+
+// readWrittenACLs lists the ACLs with the narrowest filter that matches all writes. On a cluster with many ACLs, it
+// searches for each write instead of listing all.
 func (c *Client) readWrittenACLs(ctx context.Context, broker transport.Target, writes []aclWrite) (func(aclWrite) bool, error) {
 	principal := common(writes, func(w aclWrite) string { return w.Principal })
 	resource := common(writes, func(w aclWrite) string { return w.ResourceName })
+	if principal == nil && resource == nil && c.hasManyACLs.Load() && len(writes) <= maxACLSearches {
+		return c.searchWrittenACLs(ctx, broker, writes)
+	}
+
 	listed, err := c.listACLs(ctx, broker, principal, resource)
+	if len(listed) >= longACLList {
+		c.hasManyACLs.Store(true)
+	}
 
 	return func(w aclWrite) bool {
 		_, exists := listed[w.ACL]
 		return exists != w.remove
 	}, err
+}
+
+// searchWrittenACLs sends one request for each write.
+func (c *Client) searchWrittenACLs(ctx context.Context, broker transport.Target, writes []aclWrite) (func(aclWrite) bool, error) {
+	isShown := make([]func(aclWrite) bool, len(writes))
+	var searches errgroup.Group
+	for i := range writes {
+		searches.Go(func() (err error) {
+			isShown[i], err = c.readWrittenACLs(ctx, broker, writes[i:i+1])
+			return err
+		})
+	}
+	return func(w aclWrite) bool { return isShown[slices.Index(writes, w)](w) }, searches.Wait()
 }
 
 // minACLVersion returns the oldest version of CreateAcls and DeleteAcls that can express the writes. Version 0 has
@@ -161,7 +197,8 @@ func (c *Client) aclCreations() writer[aclWrite, *sarama.CreateAclsResponse] {
 		request: func(todo []aclWrite) transport.Request[*sarama.CreateAclsResponse] {
 			r := &sarama.CreateAclsRequest{AclCreations: convert(todo, aclWrite.creation)}
 			return transport.Request[*sarama.CreateAclsResponse]{
-				Message: createACLsMessage(r), MinVersion: minACLVersion(todo), Entities: len(todo), Write: true,
+				Message: createACLsMessage(r), MinVersion: minACLVersion(todo), Entities: len(todo),
+				Write: true, Spread: c.spreadsWrites(),
 			}
 		},
 		errorOf: func(w aclWrite, i int, response *sarama.CreateAclsResponse) error {
@@ -180,7 +217,8 @@ func (c *Client) aclDeletions() writer[aclWrite, *sarama.DeleteAclsResponse] {
 		request: func(todo []aclWrite) transport.Request[*sarama.DeleteAclsResponse] {
 			r := &sarama.DeleteAclsRequest{Filters: convert(todo, aclWrite.filter)}
 			return transport.Request[*sarama.DeleteAclsResponse]{
-				Message: deleteACLsMessage(r), MinVersion: minACLVersion(todo), Entities: len(todo), Write: true,
+				Message: deleteACLsMessage(r), MinVersion: minACLVersion(todo), Entities: len(todo),
+				Write: true, Spread: c.spreadsWrites(),
 			}
 		},
 		errorOf: func(w aclWrite, i int, response *sarama.DeleteAclsResponse) error {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
@@ -42,6 +43,10 @@ type Client struct {
 	reassignments batching.Batcher[struct{}, reassignmentsResult]
 	logDirs       batching.Batcher[logDirsRequest, BrokerLogDirs]
 
+	hasManyACLs atomic.Bool
+	moves       moveHistory
+	recentDirs  recentLogDirs
+
 	prefetchedStates *batching.Prefetch[TopicState]
 	prefetchMu       sync.Mutex
 	// prefetchedConfigs has a prefetch for each set of options.
@@ -67,8 +72,8 @@ func NewClient(opts Options) *Client {
 	// each deletion, so a request with 1000 would time out.
 	c.aclWrites = batching.Batcher[aclWrite, error]{
 		Doing:   waiting[aclWrite]("CreateAcls or DeleteAcls"),
-		Workers: 1, Gather: 250 * time.Millisecond, Start: c.transport.Start, Send: c.writeACLs, Fit: atMost[aclWrite](maxEntities),
-		Kind: func(w aclWrite) any { return w.remove },
+		Workers: workers, Slow: 150 * time.Millisecond, Start: c.transport.Start, Send: c.writeACLs, Fit: atMost[aclWrite](maxEntities),
+		Kind: func(w aclWrite) any { return w.remove }, Key: func(w aclWrite) any { return w.ACL },
 	}
 	c.quotas = newListing(c, "listing the client quotas of the Kafka cluster", func(ctx context.Context, to transport.Target) (map[QuotaEntity]Quotas, error) {
 		return c.describeQuotas(ctx, to, nil)
@@ -111,6 +116,7 @@ func NewClient(opts Options) *Client {
 		Doing:   func(r logDirsRequest) string { return waitingFor(transport.ToBroker(r.broker), opDescribeLogDirs) },
 		Workers: 1, Start: c.transport.Start, Send: c.describeLogDirs, Kind: func(r logDirsRequest) any { return r.broker },
 	}
+	c.recentDirs.series = map[int32]*logDirReads{}
 	c.prefetchedStates = c.newTopicStatePrefetch()
 	c.prefetchedConfigs = map[string]*batching.Prefetch[EntityConfigs]{}
 	return c

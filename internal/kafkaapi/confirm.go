@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
@@ -45,9 +46,10 @@ type confirmation[T any] struct {
 func (c *confirmation[T]) run(ctx context.Context, writes []T, errs []error) {
 	c.writes, c.shown = writes, map[int]bool{}
 
-	for _, i := range slices.Backward(c.pending(errs)) {
+	accepted := c.pending(errs)
+	for _, i := range slices.Backward(accepted) {
 		if c.repeats == nil || !c.repeats(writes[i]) {
-			c.await(ctx, lastWriteTimeout, []int{i})
+			c.awaitLast(ctx, i, accepted)
 			break
 		}
 	}
@@ -73,42 +75,51 @@ func (c *confirmation[T]) pending(errs []error) (indexes []int) {
 	return indexes
 }
 
-// awaitOthers asks one broker, and all of them unless that one shows the writes.
-func (c *confirmation[T]) awaitOthers(ctx context.Context, indexes []int) {
-	once, cancel := context.WithTimeout(ctx, otherWritesTimeout)
+// awaitLast waits until all live brokers show the last write. One of them is asked for all accepted writes, which
+// saves a round trip.
+func (c *confirmation[T]) awaitLast(ctx context.Context, last int, accepted []int) {
+	ctx, cancel := context.WithTimeout(ctx, lastWriteTimeout)
 	defer cancel()
 
-	if all, err := c.check(once, transport.Target{}, indexes); err != nil || !all {
-		c.await(ctx, otherWritesTimeout, indexes)
-	}
-}
-
-// await waits until all live brokers show the writes.
-func (c *confirmation[T]) await(ctx context.Context, timeout time.Duration, indexes []int) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-
+	var first atomic.Pointer[transport.Target]
 	c.client.awaitShown(ctx, func(ctx context.Context, broker transport.Target) (bool, error) {
-		return c.check(ctx, broker, indexes)
+		indexes := []int{last}
+		if first.CompareAndSwap(nil, &broker); *first.Load() == broker {
+			indexes = accepted
+		}
+		missing, err := c.check(ctx, broker, indexes)
+		return !slices.Contains(missing, last), err
 	})
 }
 
-// check records which of the writes a broker shows, and reports whether it shows all.
-func (c *confirmation[T]) check(ctx context.Context, broker transport.Target, indexes []int) (bool, error) {
+// awaitOthers waits until all live brokers show the writes.
+func (c *confirmation[T]) awaitOthers(ctx context.Context, indexes []int) {
+	ctx, cancel := context.WithTimeout(ctx, otherWritesTimeout)
+	defer cancel()
+
+	c.client.awaitShown(ctx, func(ctx context.Context, broker transport.Target) (bool, error) {
+		missing, err := c.check(ctx, broker, indexes)
+		return len(missing) == 0, err
+	})
+}
+
+// check records which of the writes a broker shows, and returns the others.
+func (c *confirmation[T]) check(ctx context.Context, broker transport.Target, indexes []int) (missing []int, err error) {
 	isShown, err := c.read(ctx, broker, convert(indexes, func(i int) T { return c.writes[i] }))
 	if err != nil {
-		return false, err
+		return indexes, err
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	all := true
 	for _, i := range indexes {
 		shown := isShown(c.writes[i])
-		c.shown[i], all = c.shown[i] || shown, all && shown
+		if c.shown[i] = c.shown[i] || shown; !shown {
+			missing = append(missing, i)
+		}
 	}
-	return all, nil
+	return missing, nil
 }
 
 // common returns a field if it is the same in all writes, and otherwise nil, which matches all in a filter.

@@ -240,9 +240,14 @@ func (c *Client) ConfirmMissing(ctx context.Context, found EntityConfigs, opts D
 	if err != nil {
 		return EntityConfigs{Entity: found.Entity, Err: err}
 	}
-	for _, broker := range cluster.Brokers {
-		opts.At = &broker.ID
-		if again := c.DescribeConfigs(ctx, []Entity{found.Entity}, opts)[0]; again.Err == nil {
+
+	describe := func(ctx context.Context, broker int32) EntityConfigs {
+		at := opts
+		at.At = &broker
+		return c.DescribeConfigs(ctx, []Entity{found.Entity}, at)[0]
+	}
+	for again := range askBrokers(ctx, cluster, len(cluster.Brokers), describe) {
+		if again.Err == nil {
 			return again
 		}
 	}

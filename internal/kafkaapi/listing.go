@@ -4,8 +4,6 @@ package kafkaapi
 
 import (
 	"context"
-	"errors"
-	"maps"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
@@ -49,30 +47,4 @@ func (l *listing[Key, Value]) get(ctx context.Context, key Key) (value Value, ex
 func (l *listing[Key, Value]) forget() {
 	l.one.Forget()
 	l.all.Forget()
-}
-
-// atAllBrokers returns all objects that at least one live broker lists, because brokers learn of a new one
-// one after the other. It skips brokers that do not answer, unless none does.
-func atAllBrokers[Key comparable, Value any](
-	ctx context.Context, c *Client, list func(context.Context, transport.Target) (map[Key]Value, error),
-) (map[Key]Value, error) {
-	cluster, err := c.Cluster(ctx)
-	if err != nil {
-		return nil, err
-	}
-	all, answers := map[Key]Value{}, 0
-	for _, b := range cluster.Brokers {
-		var objects map[Key]Value
-		switch objects, err = list(ctx, transport.ToBroker(b.ID)); {
-		case err == nil:
-			answers++
-		case !errors.Is(err, ErrBrokerUnavailable):
-			return nil, err
-		}
-		maps.Copy(all, objects)
-	}
-	if answers == 0 {
-		return nil, err
-	}
-	return all, nil
 }

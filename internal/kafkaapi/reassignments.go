@@ -8,6 +8,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/IBM/sarama"
 
@@ -53,8 +54,12 @@ func (c *Client) AllReassignments(ctx context.Context) (map[string]map[int32]Rea
 	all := make(map[string]map[int32]Reassignment, len(result.all)) // The callers of one request may change theirs.
 	for topic, partitions := range result.all {
 		all[topic] = maps.Clone(partitions)
+		c.moves.sawMove(topic)
 	}
-	return all, cmp.Or(err, result.err)
+	if err = cmp.Or(err, result.err); err == nil {
+		c.moves.sawList(time.Now())
+	}
+	return all, err
 }
 
 type reassignmentsResult struct {
@@ -123,6 +128,7 @@ func (c *Client) Reassign(ctx context.Context, replicas map[string]map[int32][]i
 	var todo []reassignment
 	for _, topic := range slices.Sorted(maps.Keys(replicas)) {
 		c.forgetPrefetched(Topic(topic))
+		c.moves.sawMove(topic)
 		for _, p := range slices.Sorted(maps.Keys(replicas[topic])) {
 			todo = append(todo, reassignment{topic, p, replicas[topic][p]})
 		}

@@ -110,14 +110,18 @@ func (c *Client) confirmMissing(ctx context.Context, found map[string]TopicDescr
 			found[name] = TopicDescription{Name: name, Err: err}
 		}
 	}
-	for _, broker := range cluster.Brokers {
-		described, _ := c.requestTopics(ctx, transport.ToBroker(broker.ID), missing)
+
+	describe := func(ctx context.Context, broker int32) []TopicDescription {
+		described, _ := c.requestTopics(ctx, transport.ToBroker(broker), missing)
+		return described
+	}
+	for described := range askBrokers(ctx, cluster, len(cluster.Brokers), describe) {
 		for _, d := range described {
 			if d.Err == nil {
 				found[d.Name] = d
 			}
 		}
-		if missing = slices.DeleteFunc(missing, func(name string) bool { return found[name].Err == nil }); len(missing) == 0 {
+		if !slices.ContainsFunc(missing, func(name string) bool { return found[name].Err != nil }) {
 			return
 		}
 	}

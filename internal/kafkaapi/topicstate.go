@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 )
@@ -18,6 +20,8 @@ type TopicState struct {
 	// MovesErr is why the reassignments are unknown: ErrNotAuthorized without DESCRIBE on Cluster,
 	// ErrUnsupported before Kafka 2.4.
 	MovesErr error
+	// Settled is set if earlier reads of this client show that no reassignment of the topic has just ended.
+	Settled bool
 	// Throttled has the configs of the topic that name its throttled replicas.
 	Throttled map[string]string
 	// ThrottledErr is why they are unknown: ErrNotAuthorized without DESCRIBE_CONFIGS on the topic.
@@ -55,19 +59,25 @@ func (c *Client) newTopicStatePrefetch() *batching.Prefetch[TopicState] {
 }
 
 // DescribeTopicStates describes topics with their reassignments and without their throttles. It takes two
-// requests for all of them.
+// requests for all of them, which are sent together. If a reassignment begins or ends at this moment, only one of the
+// responses may show it.
 func (c *Client) DescribeTopicStates(ctx context.Context, names []string) []TopicState {
-	all := make([]TopicState, len(names))
-	topics := c.DescribeTopics(ctx, names)
+	if len(names) == 0 {
+		return nil
+	}
+
+	start := time.Now()
 	var moving map[string]map[int32]Reassignment
 	var err error
-	if slices.ContainsFunc(topics, func(d TopicDescription) bool { return d.Err == nil }) {
-		moving, err = c.AllReassignments(ctx)
-	}
-	for i, d := range topics {
-		all[i] = TopicState{TopicDescription: d, Moving: moving[d.Name], MovesErr: err}
-	}
-	return all
+	var listing sync.WaitGroup
+	listing.Go(func() { moving, err = c.AllReassignments(ctx) })
+	topics := c.DescribeTopics(ctx, names)
+	listing.Wait()
+
+	return convert(topics, func(d TopicDescription) TopicState {
+		settled := err == nil && c.moves.isSettled(d.Name, start)
+		return TopicState{TopicDescription: d, Moving: moving[d.Name], MovesErr: err, Settled: settled}
+	})
 }
 
 // readTopicStates reads the throttles last. If a reassignment ends in between, its throttles are gone by

@@ -32,10 +32,11 @@ type Batcher[Request, Response any] struct {
 	// Fit returns how many of the waiting requests, from the first on, fit into one batch: at least
 	// one. Default: all.
 	Fit func(waiting []Request) int
-	// Gather is the longest pause of a worker after a batch. It waits for a quarter of the time that the
-	// batch took, because its callers often send their next requests at once. Without a pause, the first
-	// of them would go alone and hold up the others. Default: no pause.
-	Gather time.Duration
+	// Slow, if set, is the duration of a batch that shows that requests are expensive. After such a batch, only one
+	// worker goes on, so that batches get larger. It first waits for a quarter of the time that the batch took, at
+	// most for Slow, because its callers often send their next requests at once. Without a pause, the first
+	// of them would go alone and hold up the others.
+	Slow time.Duration
 	// Key, if set, keeps requests of one kind with the same key in order: the next one is sent when
 	// the one before it is completed, even if the caller of that has given up. Such a write may still
 	// be retried, and must not overwrite a later one.
@@ -48,8 +49,8 @@ type Batcher[Request, Response any] struct {
 // queue has the requests of one kind.
 type queue[Request, Response any] struct {
 	waiting []*call[Request, Response]
-	// busy is how many workers send them.
-	busy int
+	// busy is how many workers send them, allowed how many may.
+	busy, allowed int
 	// inProgress has the keys of the requests that have been sent and not completed.
 	inProgress map[any]bool
 }
@@ -98,7 +99,7 @@ func (b *Batcher[Request, Response]) DoAll(ctx context.Context, requests []Reque
 		calls = append(calls, c)
 		q := b.queueOf(r)
 		q.waiting = append(q.waiting, c)
-		if q.busy < b.Workers {
+		if q.busy < q.allowed {
 			q.busy++
 			workersFor = append(workersFor, q)
 		}
@@ -133,7 +134,7 @@ func (b *Batcher[Request, Response]) queueOf(r Request) *queue[Request, Response
 		if b.queues == nil {
 			b.queues = map[any]*queue[Request, Response]{}
 		}
-		q = &queue[Request, Response]{inProgress: map[any]bool{}}
+		q = &queue[Request, Response]{allowed: b.Workers, inProgress: map[any]bool{}}
 		b.queues[kind] = q
 	}
 	return q
@@ -152,11 +153,25 @@ func (b *Batcher[Request, Response]) work(ctx context.Context, q *queue[Request,
 		responses := b.Send(batchCtx, requests)
 		cancel(nil)
 		b.complete(q, requests)
+		pause := b.pace(q, time.Since(start))
 		for i, c := range calls {
 			c.response <- responses[i]
 		}
-		time.Sleep(min(time.Since(start)/4, b.Gather)) //nolint:forbidigo // no event says that no other request will come
+		time.Sleep(pause) //nolint:forbidigo // no event says that no other request will come
 	}
+}
+
+// pace sets the number of workers after a batch that took this long, and returns the pause before the next one.
+func (b *Batcher[Request, Response]) pace(q *queue[Request, Response], took time.Duration) time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	if b.Slow == 0 || took < b.Slow {
+		q.allowed = b.Workers
+		return 0
+	}
+	q.allowed = 1
+	return min(took/4, b.Slow)
 }
 
 // cancelWhenAbandoned cancels a batch when all its callers have given up.
@@ -187,8 +202,8 @@ func (b *Batcher[Request, Response]) next(q *queue[Request, Response]) (calls []
 		}
 		calls, requests = append(calls, c), append(requests, c.request)
 	}
-	if len(calls) == 0 {
-		// Requests that still wait for another with their key are sent by the worker of that one.
+	if len(calls) == 0 || q.busy > q.allowed {
+		// If requests still wait, for example for another with their key, there is another worker that sends them.
 		q.busy--
 		return nil, nil
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -234,11 +235,15 @@ func TestBatcherSendsTheRequestsOfACallerTogether(t *testing.T) {
 
 // Like Terraform, ten callers send one request after the other. They do not come back at the same time.
 func TestBatcherWaitsForCallersThatComeBack(t *testing.T) {
-	for gather, want := range map[time.Duration]int{0: 20, time.Second: 11} {
+	for _, c := range []struct {
+		workers int
+		slow    time.Duration
+		want    int
+	}{{1, 0, 20}, {1, 50 * time.Millisecond, 11}, {2, time.Second, 39}, {2, 50 * time.Millisecond, 12}} {
 		synctest.Test(t, func(t *testing.T) {
-			batches := 0
-			b := &Batcher[int, int]{Doing: asking, Workers: 1, Gather: gather, Start: background, Send: func(_ context.Context, requests []int) []int {
-				batches++
+			var batches atomic.Int32
+			b := &Batcher[int, int]{Doing: asking, Workers: c.workers, Slow: c.slow, Start: background, Send: func(_ context.Context, requests []int) []int {
+				batches.Add(1)
 				time.Sleep(100 * time.Millisecond)
 				return requests
 			}}
@@ -253,8 +258,8 @@ func TestBatcherWaitsForCallersThatComeBack(t *testing.T) {
 			}
 			callers.Wait()
 			time.Sleep(time.Second) // until the worker has ended
-			if batches != want {
-				t.Errorf("%d batches for 100 requests with a pause of up to %s, want %d", batches, gather, want)
+			if int(batches.Load()) != c.want {
+				t.Errorf("%d batches for 100 requests: %+v", batches.Load(), c)
 			}
 		})
 	}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package kafkaapi
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
+)
+
+const (
+	// After logDirsThreshold reads at a broker within logDirsMaxAge of each other, one list of all its replicas is cheaper.
+	logDirsThreshold = 5
+	logDirsMaxAge    = 2 * time.Second
+)
+
+// RecentLogDirs is DescribeLogDirs for one topic of many. If a broker is asked often, its response may be up to two
+// seconds old. Do not use it for the last check before a write.
+func (c *Client) RecentLogDirs(ctx context.Context, brokers []int32, topic string, partitions []int32) []BrokerLogDirs {
+	all := make([]BrokerLogDirs, len(brokers))
+	var reading sync.WaitGroup
+	for i, id := range brokers {
+		reading.Go(func() {
+			list := c.replicaListOf(id)
+			if list == nil {
+				all[i] = c.DescribeLogDirs(ctx, []int32{id}, TopicPartitions{topic: partitions})[0]
+				return
+			}
+
+			dirs, err := list.Get(ctx, logDirsMaxAge)
+			all[i] = BrokerLogDirs{Broker: id, Err: err, Dirs: convert(dirs, func(dir LogDir) LogDir {
+				dir.Sizes = map[string]map[int32]int64{topic: dir.Sizes[topic]}
+				return dir
+			})}
+		})
+	}
+	reading.Wait()
+	return all
+}
+
+// recentLogDirs has the current series of reads at each broker.
+type recentLogDirs struct {
+	mu     sync.Mutex
+	series map[int32]*logDirReads
+}
+
+type logDirReads struct {
+	count int
+	last  time.Time
+	list  batching.Cached[[]LogDir]
+}
+
+// replicaListOf counts a read, and returns the list of all replicas of the broker, or nil after only a few reads.
+func (c *Client) replicaListOf(broker int32) *batching.Cached[[]LogDir] {
+	c.recentDirs.mu.Lock()
+	defer c.recentDirs.mu.Unlock()
+
+	reads := c.recentDirs.series[broker]
+	if reads == nil || time.Since(reads.last) > logDirsMaxAge {
+		reads = &logDirReads{}
+		reads.list.Doing, reads.list.Start = waitingFor(transport.ToBroker(broker), opDescribeLogDirs), c.transport.Start
+		reads.list.Fetch = func(ctx context.Context) ([]LogDir, error) {
+			response := c.DescribeAllReplicas(ctx, []int32{broker})[0]
+			return response.Dirs, response.Err
+		}
+		c.recentDirs.series[broker] = reads
+	}
+
+	reads.count++
+	reads.last = time.Now()
+	if reads.count <= logDirsThreshold {
+		return nil
+	}
+	return &reads.list
+}
