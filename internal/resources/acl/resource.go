@@ -168,8 +168,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		}
 		if creates := req.State.Raw.IsNull(); creates && !plan.ID.IsUnknown() && r.Run.Kafka != nil && r.Run.Once("ACLs can be read") {
 			resp.Diagnostics.Append(r.Validate(plan, func() error { // fails if the brokers have no authorizer
-				_, err := r.Run.Kafka.HasACL(ctx, plan.acl())
-				return err
+				return r.Run.Kafka.CanReadACL(ctx, plan.acl())
 			})...)
 		}
 		host := plan.Host.ValueString()

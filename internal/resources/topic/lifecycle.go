@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -139,19 +140,25 @@ func (p *lifecycle) Create(ctx context.Context, t declaredTopic, planned assignm
 	var exists bool
 	var values configs.Values
 	var diags, problems, more diag.Diagnostics
-	readAgain(ctx, func() bool {
-		result, exists, problems = p.Replicas.Refresh(ctx, t.Name, planned, assignment.Private{})
-		return exists && !problems.HasError()
+
+	var reading sync.WaitGroup
+	reading.Go(func() {
+		readAgain(ctx, func() bool {
+			result, exists, problems = p.Replicas.Refresh(ctx, t.Name, planned, assignment.Private{})
+			return exists && !problems.HasError()
+		})
 	})
-	if !exists {
-		problems.AddWarning(fmt.Sprintf("Cannot read the replicas of topic %q", t.Name), "The brokers do not describe it yet.")
-	}
-	problems.Append(t.checkCounts(result.Fields.Partitions.ValueInt32(), result.Fields.ReplicationFactor.ValueInt32())...)
 	request.Creates, request.NewTopic = true, true
 	readAgain(ctx, func() bool {
 		values, more = p.Configs.Apply(ctx, request)
 		return !values.Config.IsUnknown() && !more.HasError()
 	})
+	reading.Wait()
+
+	if !exists {
+		problems.AddWarning(fmt.Sprintf("Cannot read the replicas of topic %q", t.Name), "The brokers do not describe it yet.")
+	}
+	problems.Append(t.checkCounts(result.Fields.Partitions.ValueInt32(), result.Fields.ReplicationFactor.ValueInt32())...)
 	for _, d := range append(problems, more...) {
 		diags.AddWarning(d.Summary(), d.Detail()+" The topic was created.")
 	}

@@ -67,7 +67,7 @@ func (p *operation) compare(ctx context.Context, s snapshot, wanted, before plac
 		}
 	}
 	if brokers := s.alive(c.copying()); len(brokers) > 0 {
-		c.logDirs = reassign.LogDirsOf(p.kafka.DescribeLogDirs(ctx, brokers, kafkaapi.TopicPartitions{s.Name: numbers(len(s.target))}))
+		c.logDirs = reassign.LogDirsOf(p.kafka.RecentLogDirs(ctx, brokers, s.Name, numbers(len(s.target))))
 	}
 	c.sizes = c.logDirs.Sizes(s.Name, len(s.target))
 	if len(c.changed()) > 0 {

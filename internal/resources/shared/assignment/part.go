@@ -23,6 +23,8 @@ import (
 type Kafka interface {
 	reassign.Kafka
 	PrefetchedTopicState(ctx context.Context, topic string) kafkaapi.TopicState
+	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
+	RecentLogDirs(ctx context.Context, brokers []int32, topic string, partitions []int32) []kafkaapi.BrokerLogDirs
 	CachedBrokers(ctx context.Context) (all []kafkaapi.Broker, complete bool, err error)
 	MayAlterCluster(ctx context.Context) (bool, error)
 	Abilities() kafkaapi.Abilities
@@ -156,7 +158,11 @@ func (p *Part) Refresh(ctx context.Context, topic string, state Fields, private 
 		return unchanged, true, diags
 	}
 	known := assignmentOf(state.Assignment)
-	s, err := readForRefresh(ctx, p.kafka, topic)
+	read := readForRefresh
+	if state.ReassignmentPending.IsUnknown() {
+		read = readCreated
+	}
+	s, err := read(ctx, p.kafka, topic)
 	// A list is not confirmed. The import that follows it is.
 	if err == nil && !state.Assignment.IsUnknown() && !p.run.IsListing() {
 		throttled := s.Throttled

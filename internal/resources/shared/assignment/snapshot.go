@@ -109,6 +109,17 @@ func readForRefresh(ctx context.Context, kafka Kafka, topic string) (snapshot, e
 	return newSnapshot(kafka.PrefetchedTopicState(ctx, topic), brokers, registered)
 }
 
+// readCreated is readSnapshot for a topic that the resource has just created. It has neither reassignments nor
+// throttles.
+func readCreated(ctx context.Context, kafka Kafka, topic string) (snapshot, error) {
+	brokers, registered, err := kafka.CachedBrokers(ctx)
+	if err != nil {
+		return snapshot{}, err
+	}
+	described := kafka.DescribeTopics(ctx, []string{topic})[0]
+	return newSnapshot(kafkaapi.TopicState{TopicDescription: described}, brokers, registered)
+}
+
 // newSnapshot returns an error if the description lacks a partition, as for a moment while partitions
 // are added.
 func newSnapshot(state kafkaapi.TopicState, brokers []kafkaapi.Broker, registered bool) (snapshot, error) {
@@ -159,21 +170,24 @@ const (
 	newTopicTimeout = 2 * time.Second
 )
 
-// readConfirmed is readSnapshot for decisions; see confirm.
+// readConfirmed is readSnapshot for decisions; see confirm. It saves the second read if the topic is settled and
+// nothing is expected.
 func readConfirmed(ctx context.Context, kafka Kafka, topic string, expected placement.Assignment) (snapshot, error) {
 	s, err := readSnapshot(ctx, kafka, topic)
-	if err != nil {
+	if err != nil || s.Settled && expected == nil {
 		return s, err
 	}
 	return confirm(ctx, kafka, s, expected)
 }
 
 // readNew is readConfirmed for a topic that may have been created a moment ago. If the brokers do not
-// know it, it waits for it.
+// know it, it waits for it. Without state, other replicas than expected are normal, so a settled topic is read once.
 func readNew(ctx context.Context, kafka Kafka, topic string, expected placement.Assignment) (s snapshot, err error) {
 	deadline := time.Now().Add(newTopicTimeout)
 	_ = poll.Until(ctx, confirmPause, confirmPause, func() (bool, error) {
-		s, err = readConfirmed(ctx, kafka, topic, expected)
+		if s, err = readSnapshot(ctx, kafka, topic); err == nil && !s.Settled {
+			s, err = confirm(ctx, kafka, s, expected)
+		}
 		return !errors.Is(err, kafkaapi.ErrUnknownTopic) || time.Now().After(deadline), nil
 	})
 	return s, err
