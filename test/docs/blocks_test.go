@@ -57,6 +57,8 @@ var exceptions = []struct {
 	{"alias             = \"us\"", validated, "needs two clusters"},
 	{"action \"kafka_", elsewhere, "needs Terraform 1.14, and the tests of the actions run it"},
 	{"list \"kafka_", elsewhere, "needs Terraform 1.14, and TestAccQuery runs a list block"},
+	{`"kafka_broker_config" "retired"`, elsewhere, "TestAccRetireABroker applies it"},
+	{"depends_on = [module.balance]", elsewhere, "TestAccRetireABroker applies it"},
 	{"ssl.keystore", validated, "needs a keystore on the broker"},
 }
 

@@ -1,0 +1,10 @@
+# terraform apply -invoke=action.kafka_wait_for_reassignments.all
+action "kafka_wait_for_reassignments" "all" {}
+
+# Invoke this one between the restarts of two brokers.
+action "kafka_wait_for_reassignments" "in_sync" {
+  config {
+    until   = "in_sync"
+    timeout = "30m"
+  }
+}
