@@ -39,6 +39,7 @@ var documented = map[kmsg.Key]string{
 	kmsg.ElectLeaders: "REQUEST_TIMED_OUT NOT_CONTROLLER CLUSTER_AUTHORIZATION_FAILED UNKNOWN_TOPIC_OR_PARTITION INVALID_TOPIC_EXCEPTION PREFERRED_LEADER_NOT_AVAILABLE " +
 		"ELIGIBLE_LEADERS_NOT_AVAILABLE ELECTION_NOT_NEEDED",
 	kmsg.DescribeLogDirs:              "CLUSTER_AUTHORIZATION_FAILED KAFKA_STORAGE_ERROR",
+	kmsg.UnregisterBroker:             "REQUEST_TIMED_OUT NOT_CONTROLLER CLUSTER_AUTHORIZATION_FAILED BROKER_ID_NOT_REGISTERED",
 	kmsg.ListConfigResources:          "CLUSTER_AUTHORIZATION_FAILED",
 	kmsg.DescribeClientQuotas:         "CLUSTER_AUTHORIZATION_FAILED INVALID_REQUEST",
 	kmsg.AlterClientQuotas:            "CLUSTER_AUTHORIZATION_FAILED INVALID_REQUEST NOT_CONTROLLER REQUEST_TIMED_OUT",
@@ -168,6 +169,17 @@ func listGroups(_ testing.TB, h *acctest.Harness) call {
 	}
 }
 
+// unregister unregisters a broker that the cluster does not have.
+func unregister(_ testing.TB, h *acctest.Harness) call {
+	return call{
+		run: func() acctest.Diagnostics {
+			_, diags := h.ApplyWalk().Invoke("kafka_unregister_broker", values{"broker_id": 99})
+			return diags
+		},
+		finish: func(bool) {},
+	}
+}
+
 // topicOf returns a topic with an attribute.
 func topicOf(attribute string, value any) func(string) values {
 	return func(name string) values { return values{"name": name, "deletion_protection": false, attribute: value} }
@@ -203,6 +215,7 @@ var calls = map[kmsg.Key]func(testing.TB, *acctest.Harness) call{
 	kmsg.ListPartitionReassignments:   read("kafka_reassignments", ""),
 	kmsg.DescribeACLs:                 read("kafka_acls", ""),
 	kmsg.ListConfigResources:          listGroups,
+	kmsg.UnregisterBroker:             unregister,
 	kmsg.DescribeClientQuotas:         refresh("kafka_quota", quotaOf(1000000)),
 	kmsg.DescribeUserSCRAMCredentials: refresh("kafka_user_scram_credential", credentialOf(4096)),
 	kmsg.CreateTopics:                 change("kafka_topic", nil, topicOf("partitions", 1)),

@@ -128,6 +128,12 @@ var reactions = []struct {
 		{"PREFERRED_LEADER_NOT_AVAILABLE ELIGIBLE_LEADERS_NOT_AVAILABLE", succeeds, "Kafka elects the preferred leader when it can."},
 		{"UNKNOWN_TOPIC_OR_PARTITION INVALID_TOPIC_EXCEPTION", succeeds, "No preferred leader"},
 	}},
+	{kmsg.UnregisterBroker, 0, []reaction{
+		{"NOT_CONTROLLER REQUEST_TIMED_OUT", repeats, ""},
+		{"BROKER_ID_NOT_REGISTERED", succeeds, "is not registered"},
+		{"CLUSTER_AUTHORIZATION_FAILED", fails, "Grant ALTER on Cluster"},
+		{"UNSUPPORTED_VERSION UNKNOWN_SERVER_ERROR", fails, ""},
+	}},
 	{kmsg.DescribeLogDirs, 0, []reaction{
 		{"CLUSTER_AUTHORIZATION_FAILED", fails, "Grant DESCRIBE on Cluster"},
 		{"UNKNOWN_SERVER_ERROR", fails, ""},

@@ -25,6 +25,9 @@ var actions = map[string]func(h harness, topic string) values{
 		h.reassignSlowly(topic)
 		return values{"topics": []string{topic}}
 	},
+	"kafka_wait_for_reassignments": func(_ harness, topic string) values {
+		return values{"topics": []string{topic}, "until": "in_sync"}
+	},
 	"kafka_set_log_level": func(harness, string) values {
 		return values{"broker_ids": []any{1}, "levels": values{"kafka.request.logger": "INFO"}}
 	},
