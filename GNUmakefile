@@ -31,9 +31,13 @@ INSTALLED_TFRC := $(CURDIR)/$(BIN)/installed.tfrc
 export TF_CLI_CONFIG_FILE := $(or $(filter-out $(INSTALLED_TFRC),$(wildcard $(TF_CLI_CONFIG_FILE))),$(EMPTY_TFRC))
 export CHECKPOINT_DISABLE := 1
 
-# Without debug information (-w), linking takes a third less time. Tests wait for brokers, so two
-# cores can run the tests of four packages. The longest packages start first.
-gotest = go test -json -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -ldflags=-w -timeout 40m -p 4 -parallel $(PARALLEL)
+# Compilers, linters and tests use less CPU time if they collect garbage less often.
+export GOGC ?= 400
+
+# make lint runs go vet. Tests wait for brokers, so two cores can run the tests of four packages. The
+# longest packages start first.
+gotest = $(call tool,gotestsum) --format-icons=text --format-hide-empty-pkg --hide-summary=skipped -- \
+  -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 40m -p 4 -parallel $(PARALLEL)
 longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic testutil/testbed kafkaapi reassign/throttle) ./test/permissions
 
 # CLI=tofu runs acceptance tests with OpenTofu, CLI=terraform with Terraform. Without it the first
@@ -199,7 +203,7 @@ COMPAT ?= 1
 # only.
 .PHONY: test-compat
 test-compat: have-jvm ## The config suites on Kafka 4.4, 4.0, 3.9, 3.0 and 2.2, KRaft and ZooKeeper, and a table of the outcomes
-	@cd test/compat && COMPAT='$(COMPAT)' go test -count=1 -timeout 60m -run '^TestCompat$$'
+	@cd test/compat && COMPAT='$(COMPAT)' go test -vet=off -count=1 -timeout 60m -run '^TestCompat$$'
 
 # The seed of a failed run is in its name: make test-faults RUNS=1 CLI_RUNS=0 SEED=42.
 RUNS     ?= 500
@@ -209,7 +213,7 @@ SEED     ?= 1
 .PHONY: test-faults
 test-faults: have-jvm $(EMPTY_TFRC) ## Random runs with network faults, and a killed provider between any two requests (RUNS, CLI_RUNS, SEED)
 	@variables=$$(go run ./tools/cmd/terraform -export -cli "$(CLI)") && eval "$$variables" && cd test/faults && \
-	TF_ACC=1 FAULTS_RUNS=$(RUNS) FAULTS_CLI_RUNS=$(CLI_RUNS) FAULTS_SEED=$(SEED) go test -count=1 -v -timeout 6h -parallel 12 | grep --line-buffered -v '^=== '
+	TF_ACC=1 FAULTS_RUNS=$(RUNS) FAULTS_CLI_RUNS=$(CLI_RUNS) FAULTS_SEED=$(SEED) go test -vet=off -count=1 -v -timeout 6h -parallel 12 | grep --line-buffered -v '^=== '
 
 .PHONY: test-faults-quick
 test-faults-quick: have-jvm $(BIN)/testreport ## Four random runs with ACLs and throttles, and a broker that shuts down (SEED)
@@ -236,7 +240,8 @@ comma := ,
 
 ##@ Measurements
 
-bench = @terraform=$$(go run ./tools/cmd/terraform) && TF_ACC_TERRAFORM_PATH="$$terraform" go run ./tools/cmd/bench
+# Measurements use the garbage collector as users do.
+bench = @unset GOGC && terraform=$$(go run ./tools/cmd/terraform) && TF_ACC_TERRAFORM_PATH="$$terraform" go run ./tools/cmd/bench
 
 .PHONY: bench
 bench: have-jvm $(EMPTY_TFRC) ## Measure plan, apply and destroy beside a provider that does nothing; half an hour on two cores

@@ -97,6 +97,7 @@ unshare --net --mount true || not_run "no engine answers, and this machine allow
 
 tools/install-missing.sh go java mvn ip
 go mod download
+go tool -n -modfile=tools/gotestsum/go.mod gotestsum > /dev/null
 class_path=$(go run ./tools/cmd/testbed jars)
 
 # Not in /tmp, which the containers mount.

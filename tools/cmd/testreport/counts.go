@@ -3,9 +3,11 @@
 package main
 
 import (
-	"fmt"
 	"strings"
 )
+
+// acceptancePrefix begins the names of acceptance tests. All others are unit tests.
+const acceptancePrefix = "TestAcc"
 
 // count is how many tests of one kind ended how.
 type count struct {
@@ -40,16 +42,4 @@ func (c *counts) kind(testName string) *count {
 		return &c.acceptance
 	}
 	return &c.unit
-}
-
-func (c counts) String() string {
-	both := c.unit.plus(c.acceptance)
-	text := fmt.Sprintf("%d unit, %d acceptance", c.unit.ran(), c.acceptance.ran())
-	if both.skipped > 0 {
-		text += fmt.Sprintf(", %d skipped", both.skipped)
-	}
-	if both.failed > 0 {
-		text += fmt.Sprintf(", %d FAILED", both.failed)
-	}
-	return text
 }

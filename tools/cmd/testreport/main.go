@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MPL-2.0
 
-// Command testreport runs `go test -json` (or a command that ends in it), prints failures, skips
-// and seconds per package readably, and counts the tests that ran.
+// Command testreport runs gotestsum, or a command that ends in it, and counts the tests that ran.
+// gotestsum prints the failures and the time of each package.
 //
-//	testreport [-minimum FILE -require unit,acceptance] -- command args...
+//	testreport [-events FILE] [-minimum FILE -require unit,acceptance] -- command args...
 //
 // It fails if a test fails, if the command fails, or if fewer tests ran than the minimum file says.
 // A skipped test has not run: a suite that skips everything would otherwise look like one that
@@ -19,7 +19,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"strings"
+	"path/filepath"
 	"syscall"
 	"time"
 )
@@ -30,6 +30,7 @@ const stopGrace = 30 * time.Second
 func main() {
 	minimumFile := flag.String("minimum", "", "JSON file with the least number of unit and acceptance tests that must run")
 	require := flag.String("require", "", "kinds whose minimum is checked: unit, acceptance or both, separated by a comma")
+	eventsFile := flag.String("events", "bin/test-events.json", "file that keeps the whole output of go test -json")
 	flag.Parse()
 
 	wanted, err := readMinimum(*minimumFile, *require)
@@ -41,7 +42,7 @@ func main() {
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	ok := run(ctx, flag.Args(), wanted, os.Stdout)
+	ok := run(ctx, flag.Args(), *eventsFile, wanted, os.Stdout)
 	stop()
 	if !ok {
 		os.Exit(1)
@@ -49,19 +50,37 @@ func main() {
 }
 
 // run executes the command, reports on its output and returns whether all tests passed.
-func run(ctx context.Context, command []string, wanted minimum, out io.Writer) bool {
-	t := newTally(out)
-	commandErr := execute(ctx, command, t)
-	t.finish()
-	problems := append(t.problems(commandErr), wanted.missing(t.total())...)
-	t.summarise(wanted, problems)
+func run(ctx context.Context, command []string, eventsFile string, wanted minimum, out io.Writer) bool {
+	all, err := collect(ctx, command, eventsFile, out)
+	t := all.tally()
+
+	problems := append(t.problems(err), wanted.missing(t.counts)...)
+	t.summarise(out, wanted, problems)
 	return len(problems) == 0
 }
 
-// execute runs command and feeds each line of its standard output to t. A signal is passed on, so
-// that brokers which the command started are stopped, and the finished tests are still reported.
-func execute(ctx context.Context, command []string, t *tally) error {
+// collect executes the command and returns the results of its tests, even if it fails. The file of
+// events gets its name last, because two commands may run at once.
+func collect(ctx context.Context, command []string, eventsFile string, out io.Writer) (results, error) {
+	events, err := os.CreateTemp(filepath.Dir(eventsFile), filepath.Base(eventsFile)+".")
+	if err != nil {
+		return nil, err
+	}
+
+	commandErr := execute(ctx, command, events.Name(), out)
+	if commandErr != nil {
+		commandErr = fmt.Errorf("%w (the whole output is in %s)", commandErr, eventsFile)
+	}
+
+	all, err := readResults(events)
+	return all, errors.Join(commandErr, err, events.Close(), os.Rename(events.Name(), eventsFile))
+}
+
+// execute runs the command. A signal is passed on, so that brokers which the command started are
+// stopped, and the finished tests are still counted.
+func execute(ctx context.Context, command []string, eventsFile string, out io.Writer) error {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Env = append(os.Environ(), "GOTESTSUM_JSONFILE="+eventsFile)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = stopGrace
 	cmd.Stderr = os.Stderr
@@ -72,9 +91,9 @@ func execute(ctx context.Context, command []string, t *tally) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	readErr := readEvents(stdout, t.add)
+	readErr := copyShortened(out, stdout)
 	if err := cmd.Wait(); err != nil {
-		return fmt.Errorf("%s: %w", strings.Join(command, " "), err)
+		return fmt.Errorf("%s: %w", command[0], err)
 	}
 	return readErr
 }

@@ -3,189 +3,123 @@
 package main
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-// acceptancePrefix is how Terraform's acceptance tests are named by custom; all others are unit
-// tests.
-const acceptancePrefix = "TestAcc"
+// event is one line of go test -json, see go doc test2json.
+type event struct {
+	Action  string
+	Package string
+	Test    string
+	Output  string
+}
 
-// test has the events of one test or subtest.
-type test struct {
-	outcome     string // pass, fail, skip; empty while it runs
-	seconds     float64
-	output      []string
-	subtests    bool
+// The actions that end a test or a package.
+const (
+	actionPass = "pass"
+	actionFail = "fail"
+	actionSkip = "skip"
+)
+
+// id names a test, or a package if test is empty.
+type id struct{ pkg, test string }
+
+// result is how a test or a package ended.
+type result struct {
+	outcome     string // empty if its process ended first
+	lastMessage string
+	hasChild    bool
 	failedChild bool
 }
 
-// pkg has the events of one package.
-type pkg struct {
-	tests   map[string]*test
-	output  []string
-	counted counts
-	done    bool
+func (r *result) failed() bool { return r.outcome != actionPass && r.outcome != actionSkip }
+
+type results map[id]*result
+
+// message matches the output of t.Log and t.Skip.
+var message = regexp.MustCompile(`^ +\S+\.go:\d+: (.*)`)
+
+// readResults reads the events of go test -json. With an error, it returns the results up to there.
+func readResults(events io.Reader) (results, error) {
+	all := results{}
+	for decoder := json.NewDecoder(events); decoder.More(); {
+		var e event
+		if err := decoder.Decode(&e); err != nil {
+			return all, fmt.Errorf("read the events of go test: %w", err)
+		}
+		if e.Package != "" {
+			all.add(e)
+		}
+	}
+	return all, nil
 }
 
-// named is a test with its package, for the report.
-type named struct {
-	name, detail string
-	seconds      float64
-}
+func (all results) add(e event) {
+	key := id{e.Package, e.Test}
+	if all[key] == nil {
+		all[key] = &result{}
+	}
 
-// tally collects the events of all packages. It prints failures and one line for each package
-// immediately.
-type tally struct {
-	out      io.Writer
-	packages map[string]*pkg
-	builds   map[string][]string // output of the compiler and vet by import path
-	skipped  []named
-	slow     []named
-	broken   []string // packages that failed without a failed test
-}
-
-func newTally(out io.Writer) *tally {
-	return &tally{out: out, packages: map[string]*pkg{}, builds: map[string][]string{}}
-}
-
-// add takes one event.
-func (t *tally) add(e event) {
-	switch {
-	case e.Action == actionPlain:
-		fmt.Fprint(t.out, e.Output)
-	case e.Action == actionBuildOutput:
-		t.builds[e.ImportPath] = append(t.builds[e.ImportPath], e.Output)
-	case e.Package == "":
-	case e.Test == "":
-		t.addPackage(e)
-	default:
-		t.addTest(e)
+	if e.Action == actionPass || e.Action == actionFail || e.Action == actionSkip {
+		all[key].outcome = e.Action
+	}
+	if match := message.FindStringSubmatch(e.Output); match != nil {
+		all[key].lastMessage = match[1]
 	}
 }
 
-func (t *tally) pkg(name string) *pkg {
-	if t.packages[name] == nil {
-		t.packages[name] = &pkg{tests: map[string]*test{}}
-	}
-	return t.packages[name]
-}
-
-func (p *pkg) test(name string) *test {
-	if p.tests[name] == nil {
-		p.tests[name] = &test{}
-	}
-	return p.tests[name]
-}
-
-// parent is the test that name is a subtest of. A subtest's name may hold slashes of its own, and
-// then the longest prefix that is a test is its parent.
-func (p *pkg) parent(name string) *test {
-	for i := strings.LastIndexByte(name, '/'); i > 0; i = strings.LastIndexByte(name[:i], '/') {
-		if parent := p.tests[name[:i]]; parent != nil {
-			return parent
+// parent returns the test or the package that a test belongs to, or nil. The name of a subtest may
+// have slashes of its own.
+func (all results) parent(key id) *result {
+	for key.test != "" {
+		key.test = key.test[:max(0, strings.LastIndexByte(key.test, '/'))]
+		if all[key] != nil {
+			return all[key]
 		}
 	}
 	return nil
 }
 
-func (t *tally) addTest(e event) {
-	p := t.pkg(e.Package)
-	current := p.test(e.Test)
-	switch e.Action {
-	case actionRun:
-		if parent := p.parent(e.Test); parent != nil {
-			parent.subtests = true
-		}
-	case actionOutput:
-		if !isMarker(e.Output) {
-			current.output = append(current.output, e.Output)
-		}
-	case actionPass, actionFail, actionSkip:
-		current.outcome, current.seconds = e.Action, e.Elapsed
-		t.endTest(e.Package, e.Test, p, current)
-	}
+// tally is the sum of all results.
+type tally struct {
+	counts
+	skipped map[string][]string // names of tests by reason
+	broken  []string            // packages that failed without a failed test
 }
 
-// endTest prints a failure at once, notes a skip, and lets go of the output.
-func (t *tally) endTest(pkgName, name string, p *pkg, ended *test) {
-	shown := named{name: shortName(pkgName) + " " + name, seconds: ended.seconds}
-	switch ended.outcome {
-	case actionFail:
-		if parent := p.parent(name); parent != nil {
-			parent.failedChild = true
-		}
-		if !ended.failedChild || len(ended.output) > 0 {
-			t.printFailure(shown.name, ended)
-		}
-	case actionSkip:
-		shown.detail = strings.Join(strings.Fields(strings.Join(ended.output, " ")), " ")
-		t.skipped = append(t.skipped, shown)
-	}
-	if !strings.Contains(name, "/") {
-		t.slow = append(t.slow, shown)
-	}
-	ended.output = nil
-}
-
-func (t *tally) addPackage(e event) {
-	p := t.pkg(e.Package)
-	switch e.Action {
-	case actionOutput:
-		p.output = append(p.output, e.Output)
-	case actionPass, actionFail, actionSkip:
-		t.endPackage(e, p)
-	}
-}
-
-// endPackage counts the package's tests and prints its line.
-func (t *tally) endPackage(e event, p *pkg) {
-	p.done = true
-	t.countTests(e.Package, p)
-	failed := p.counted.unit.failed + p.counted.acceptance.failed
-	if e.Action == actionFail && failed == 0 {
-		t.broken = append(t.broken, e.Package)
-		fmt.Fprintf(t.out, "--- FAIL: package %s\n%s", shortName(e.Package), indent(append(t.builds[e.FailedBuild], p.output...)))
-	}
-	if len(p.tests) > 0 || e.Action == actionFail {
-		fmt.Fprintf(t.out, "%-4s %8.1fs  %s  (%s)\n", e.Action, e.Elapsed, shortName(e.Package), p.counted)
-	}
-	p.output = nil
-}
-
-// countTests counts the leaves: a test with subtests counts as these. A test that failed outside
-// its subtests, and one that never ended (a panic, a timeout or a signal took its process), counts
-// as failed.
-func (t *tally) countTests(pkgName string, p *pkg) {
-	for _, name := range slices.Sorted(maps.Keys(p.tests)) {
-		current := p.tests[name]
-		leaf := !current.subtests
-		if leaf && current.outcome == "" {
-			t.printFailure(shortName(pkgName)+" "+name+" did not finish", current)
-		}
-		if leaf || (current.outcome == actionFail && !current.failedChild) {
-			p.counted.kind(name).add(current.outcome)
+// tally counts a test with subtests as these. It counts by itself only if it failed outside them.
+func (all results) tally() tally {
+	for key, r := range all {
+		if parent := all.parent(key); parent != nil {
+			parent.hasChild = true
+			parent.failedChild = parent.failedChild || r.failed()
 		}
 	}
-}
 
-// finish counts the packages whose end was never reported.
-func (t *tally) finish() {
-	for _, name := range slices.Sorted(maps.Keys(t.packages)) {
-		if p := t.packages[name]; !p.done {
-			t.endPackage(event{Action: actionFail, Package: name}, p)
+	t := tally{skipped: map[string][]string{}}
+	for key, r := range all {
+		failedItself := r.failed() && !r.failedChild
+		if key.test == "" {
+			if failedItself {
+				t.broken = append(t.broken, key.pkg)
+			}
+			continue
+		}
+
+		if failedItself || !r.hasChild {
+			t.kind(key.test).add(r.outcome)
+		}
+		if r.outcome == actionSkip {
+			reason := cmp.Or(r.lastMessage, "no reason given")
+			t.skipped[reason] = append(t.skipped[reason], key.test)
 		}
 	}
-}
-
-func (t *tally) total() counts {
-	var sum counts
-	for _, p := range t.packages {
-		sum.unit = sum.unit.plus(p.counted.unit)
-		sum.acceptance = sum.acceptance.plus(p.counted.acceptance)
-	}
-	return sum
+	slices.Sort(t.broken)
+	return t
 }

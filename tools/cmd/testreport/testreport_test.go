@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -57,9 +58,19 @@ func report(t *testing.T, wanted minimum, packages ...string) (string, bool) {
 		}
 	}
 	t.Setenv("GOWORK", "off")
-	command := append([]string{"go", "-C", dir, "test", "-json", "-count=1"}, packages...)
+	return reportOf(t, wanted, append([]string{"go", "-C", dir, "test", "-json", "-vet=off", "-count=1"}, packages...)...)
+}
+
+// reportOf returns the report of a command that prints events, with the pinned gotestsum.
+func reportOf(t *testing.T, wanted minimum, command ...string) (string, bool) {
+	t.Helper()
+	gotestsum := []string{
+		"go", "-C", "../../..", "tool", "-modfile=tools/gotestsum/go.mod", "gotestsum",
+		"--format=pkgname", "--format-icons=text", "--no-color", "--raw-command", "--",
+	}
+
 	var out bytes.Buffer
-	ok := run(t.Context(), command, wanted, &out)
+	ok := run(t.Context(), slices.Concat(gotestsum, command), filepath.Join(t.TempDir(), "events.json"), wanted, &out)
 	return out.String(), ok
 }
 
@@ -78,9 +89,9 @@ func TestGoodRun(t *testing.T) {
 		t.Errorf("a successful run was reported as failed:\n%s", out)
 	}
 	wants(t, out,
-		"pass ", "sample/good  (2 unit, 1 acceptance, 2 skipped)",
-		"SKIPPED  sample/good TestAccSkipped: good_test.go:5: needs TF_ACC\n",
-		"SKIPPED  sample/good TestAllSkipped/x: ",
+		"PASS  sample/good (",
+		"SKIPPED  TestAccSkipped: needs TF_ACC\n",
+		"SKIPPED  TestAllSkipped/x: ",
 		"unit tests: 2 ran, 0 failed, 1 skipped (at least 2 must run)\n",
 		"acceptance tests: 1 ran, 0 failed, 1 skipped (at least 1 must run)\n",
 	)
@@ -103,12 +114,12 @@ func TestFailures(t *testing.T) {
 		lines []string
 	}{
 		"a subtest": {"./fails", []string{
-			"--- FAIL: sample/fails TestTable/wrong", "fails_test.go:5: got 1, want 2",
-			"--- FAIL: sample/fails TestBesideSubtests", "left something behind",
-			"(4 unit, 0 acceptance, 2 FAILED)", "FAILED: 2 tests failed", "\n2 passed, 2 failed\n",
+			"=== FAIL: sample/fails TestTable/wrong", "fails_test.go:5: got 1, want 2",
+			"=== FAIL: sample/fails TestBesideSubtests", "left something behind",
+			"unit tests: 4 ran, 2 failed", "FAILED: 2 tests failed", "\n2 passed, 2 failed\n",
 		}},
 		"a panic": {"./panics", []string{
-			"panic: out of range", "TestWaits did not finish", "FAILED: 2 tests failed", "\n0 passed, 2 failed\n",
+			"panic: out of range", "TestWaits (unknown)", "FAILED: 2 tests failed", "\n0 passed, 2 failed\n",
 		}},
 		"an exit": {"./exits", []string{
 			"a goroutine leaked", "FAILED: package sample/exits failed without a failed test", "\n1 passed, 1 failed\n",
@@ -124,20 +135,28 @@ func TestFailures(t *testing.T) {
 				t.Errorf("accepted:\n%s", out)
 			}
 			wants(t, out, want.lines...)
-			if strings.Contains(out, "TestTable (") {
-				t.Errorf("a parent is shown beside its failed subtest:\n%s", out)
-			}
 		})
 	}
 }
 
 func TestForeignLinesAndEndlessPackage(t *testing.T) {
+	const script = `echo brokers are up; echo '{"Action":"run","Package":"p","Test":"TestAccHalf"}' > "$GOTESTSUM_JSONFILE"`
 	var out bytes.Buffer
-	ok := run(t.Context(), []string{"printf", `%s\n`, "brokers are up", `{"Action":"run","Package":"p","Test":"TestAccHalf"}`}, minimum{}, &out)
+	ok := run(t.Context(), []string{"sh", "-c", script}, filepath.Join(t.TempDir(), "events.json"), minimum{}, &out)
 	if ok {
 		t.Error("a run that was cut off was accepted")
 	}
-	wants(t, out.String(), "brokers are up\n", "p TestAccHalf did not finish", "\n0 passed, 1 failed\n")
+	wants(t, out.String(), "brokers are up\n", "acceptance tests: 1 ran, 1 failed", "\n0 passed, 1 failed\n")
+}
+
+func TestLongLinesAreCut(t *testing.T) {
+	out, _ := reportOf(t, minimum{}, "printf", `{"Package":"p","Test":"TestMany",%s}\n`,
+		`"Action":"run"`,
+		`"Action":"output","Output":"No topics`+strings.Repeat(" orders", 300)+`: timeout\n"`,
+		`"Action":"fail"`,
+	)
+
+	wants(t, out, "No topics orders", " […] ", "orders: timeout\n")
 }
 
 func TestReadMinimum(t *testing.T) {
