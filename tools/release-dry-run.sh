@@ -6,7 +6,14 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-goreleaser() { go tool -modfile=tools/goreleaser/go.mod goreleaser "$@"; }
+# GORELEASER may name an executable of the pinned version. Otherwise Go compiles it.
+goreleaser() {
+  if [ -n "${GORELEASER:-}" ]; then
+    command "$GORELEASER" "$@"
+  else
+    go tool -modfile=tools/goreleaser/go.mod goreleaser "$@"
+  fi
+}
 
 GNUPGHOME=$(mktemp -d)
 export GNUPGHOME
