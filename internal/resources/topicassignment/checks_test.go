@@ -33,6 +33,7 @@ func (b bench) rejectedUnlessSkipped(r *acctest.Resource, config values, check, 
 
 // The check uneven_replication_factor.
 func TestCheckUnevenReplicationFactor(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2}, {2, 3}, {3, 1}})
 	r := b.imported(topic)
@@ -46,6 +47,7 @@ func TestCheckUnevenReplicationFactor(t *testing.T) {
 
 // The check min_insync_replicas.
 func TestCheckMinInsyncReplicas(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := testbed.UniqueName(t)
 	b.cluster.CreateTopic(t, topic, 1, 3, map[string]string{"min.insync.replicas": "2"})
@@ -98,6 +100,7 @@ func (b bench) produceOnce(topic string) error {
 
 // The check rack_spread. Fewer replicas alone do not trigger it.
 func TestCheckRackSpread(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}})
 	r := b.imported(topic)

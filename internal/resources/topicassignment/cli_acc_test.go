@@ -15,6 +15,7 @@ import (
 // partitions as an error with exit code 1, an outdated saved plan, and a destroy that keeps the
 // topic.
 func TestAccTopicAssignment_cli(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}, {3}})
 	w := cli.New(t)
@@ -62,6 +63,7 @@ resource "kafka_topic_assignment" "test" {
 // Terraform writes the configuration of an imported topic, with both the assignment and the numbers
 // that follow from it. That configuration is valid and plans no change.
 func TestAccTopicAssignment_generatedConfig(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2}, {2, 3}})
 	w := cli.New(t)
@@ -79,6 +81,7 @@ func TestAccTopicAssignment_generatedConfig(t *testing.T) {
 // An error about one partition has the path of its replicas. Only Terraform itself tests that:
 // configurations write the keys as numbers, and Terraform panics on a path with a string key.
 func TestAccTopicAssignment_listsByNumber(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	w := cli.New(t)

@@ -26,6 +26,7 @@ func (b bench) spread(got lists, partitions, replicas int) {
 // replicas. The plan shows all replicas and the cost. A second plan of the same state is the same,
 // and apply does exactly that.
 func TestImportedTopicGrowsAsPlanned(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}, {1}})
 	b.fill(topic, 3)
@@ -70,6 +71,7 @@ func TestImportedTopicGrowsAsPlanned(t *testing.T) {
 // The plan of a create does not know the replicas, so a warning lists them. Apply chooses the same
 // ones.
 func TestCreateUsesTheReplicasOfItsWarning(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}, {3}})
 	r := b.tf.Resource(typeName)
@@ -101,6 +103,7 @@ func TestCreateUsesTheReplicasOfItsWarning(t *testing.T) {
 
 // With an import block, the change is part of the same plan, and the plan is exact.
 func TestImportBlockWithAChangeHasAnExactPlan(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	r := b.tf.Resource(typeName)
@@ -117,6 +120,7 @@ func TestImportBlockWithAChangeHasAnExactPlan(t *testing.T) {
 
 // If only partitions is declared, the replicas of existing partitions stay as they are.
 func TestPartitionsAloneKeepsTheReplicas(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	before := lists{{1, 4}, {4, 1}} // both in one rack, and left there
 	topic := b.topic(before)

@@ -24,6 +24,7 @@ func line(p int, list []int32) string {
 // The replicas get the declared order, and the first one leads. The plan is exact, even for
 // a create.
 func TestFirstDeclaredReplicaLeads(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2, 3}, {1, 2, 3}, {1, 2, 3}})
 	want := lists{{3, 1, 2}, {2, 3, 4}, {5, 1, 3}}
@@ -42,6 +43,7 @@ func TestFirstDeclaredReplicaLeads(t *testing.T) {
 
 // One of 50 partitions changes, and the request has only that one.
 func TestOnlyTheChangedPartitionIsSent(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	var replicas lists
 	for p := range 50 {
@@ -61,6 +63,7 @@ func TestOnlyTheChangedPartitionIsSent(t *testing.T) {
 
 // Another order copies no data and changes the leader.
 func TestAnotherOrderCopiesNoData(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2, 3}, {2, 3, 1}})
 	b.fill(topic, 2)
@@ -90,6 +93,7 @@ func TestAnotherOrderCopiesNoData(t *testing.T) {
 
 // With elect_preferred_leaders = false the leaders stay, and no election is pending.
 func TestLeadersStayWithoutAnElection(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2}})
 	r := b.imported(topic)
@@ -104,6 +108,7 @@ func TestLeadersStayWithoutAnElection(t *testing.T) {
 
 // The replication factor can be lowered and raised in place.
 func TestReplicationFactorChangesInPlace(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2, 3}, {2, 3, 4}})
 	b.fill(topic, 2)
@@ -124,6 +129,7 @@ func TestReplicationFactorChangesInPlace(t *testing.T) {
 // Partitions with different replication factors are imported and planned without a change, and can
 // be repaired.
 func TestDifferentReplicationFactorsCanBeImportedAndRepaired(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	uneven := lists{{1, 2, 3}, {2, 3}, {3, 1, 2}}
 	topic := b.topic(lists{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}})

@@ -14,6 +14,7 @@ import (
 // A change is an error that names the partition. With skip_checks apply waits for the other
 // reassignment and then starts its own.
 func TestReassignmentByAnotherToolIsNotOverwritten(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	replicas := lists{{1, 2}, {2, 3}}
 	topic := b.held(replicas)
@@ -51,6 +52,7 @@ func TestReassignmentByAnotherToolIsNotOverwritten(t *testing.T) {
 // An import during a reassignment cannot know who has started it. State gets the former replicas. So a
 // configuration with other replicas is an error, and one with the new replicas waits for them.
 func TestImportDuringAReassignment(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	former, want := lists{{1, 2}, {2, 3}}, lists{{1, 3}, {2, 3}}
 	topic := b.held(former)
@@ -73,6 +75,7 @@ func TestImportDuringAReassignment(t *testing.T) {
 
 // Apply does not submit a reassignment to the same replicas again.
 func TestReassignmentToTheSameReplicasIsNotRepeated(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}, {2, 3}})
 	r := b.imported(topic)
@@ -99,6 +102,7 @@ func TestReassignmentToTheSameReplicasIsNotRepeated(t *testing.T) {
 // Reassignments of an earlier apply that the new plan contradicts are cancelled before their
 // partitions are moved.
 func TestContradictingReassignmentIsCancelledFirst(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 3}, {2, 3}})
 	r := b.imported(topic)

@@ -14,6 +14,7 @@ import (
 
 // The topic is deleted while apply waits.
 func TestTopicDeletedDuringTheApplyIsAnError(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}})
 	r := b.imported(topic)
@@ -35,6 +36,7 @@ func TestTopicDeletedDuringTheApplyIsAnError(t *testing.T) {
 
 // The topic is deleted and re-created while apply waits. Apply does not touch the new one.
 func TestTopicRecreatedDuringTheApplyIsNotTouched(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}})
 	r := b.imported(topic)
@@ -59,6 +61,7 @@ func TestTopicRecreatedDuringTheApplyIsNotTouched(t *testing.T) {
 // A topic that was deleted is removed from state. The next plan creates the resource, apply fails
 // and names the topic, and so does an import.
 func TestErrorNamesAnAbsentTopic(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}})
 	r := b.imported(topic)
@@ -81,6 +84,7 @@ func TestErrorNamesAnAbsentTopic(t *testing.T) {
 
 // Destroying sends nothing, and the topic keeps its replicas. Names are exact.
 func TestDestroySendsNothing(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	name := testbed.UniqueName(t)
 	b.create(name+".x", lists{{1, 2}})

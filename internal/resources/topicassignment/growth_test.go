@@ -36,6 +36,7 @@ func (b bench) limitsPartitions() {
 
 // Kafka's rejection of new partitions is an error of the plan, in the broker's words.
 func TestRejectedPartitionsAreAnErrorOfThePlan(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}})
 	r := b.imported(topic)
@@ -56,6 +57,7 @@ func TestRejectedPartitionsAreAnErrorOfThePlan(t *testing.T) {
 // The provider's plan_validation turns a rejection into an error, which is the default, or into a
 // warning. With off, no request is sent.
 func TestPlanValidationAppliesToNewPartitions(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}})
 	b.limitsPartitions()
@@ -79,6 +81,7 @@ func TestPlanValidationAppliesToNewPartitions(t *testing.T) {
 // If a quota on controller mutations (KIP-599) is exhausted, the plan is not validated and
 // succeeds.
 func TestExhaustedQuotaDoesNotFailThePlan(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}})
 	r := b.imported(topic)
@@ -90,6 +93,7 @@ func TestExhaustedQuotaDoesNotFailThePlan(t *testing.T) {
 
 // New partitions are created on the planned brokers, the first of them leads, and no data moves.
 func TestNewPartitionsAreCreatedInPlace(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2}, {2, 3}})
 	r := b.imported(topic)
@@ -104,6 +108,7 @@ func TestNewPartitionsAreCreatedInPlace(t *testing.T) {
 // as many replicas as the others have now. They begin with the planned replicas, so a plan that is
 // made before apply has finished leads to the same ones.
 func TestPartitionsAreAddedWhileTheReplicationFactorFalls(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2, 3}, {2, 3, 1}})
 	r := b.imported(topic)
@@ -129,6 +134,7 @@ func TestPartitionsAreAddedWhileTheReplicationFactorFalls(t *testing.T) {
 // Partitions are added while the replication factor rises, to a topic whose partitions have
 // different numbers of replicas. Apply tries each number until Kafka accepts one.
 func TestPartitionsAreAddedToAnUnevenTopic(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}, {3}})
 	b.reassign(topic, map[int32][]int32{1: {2, 3}, 2: {3, 1, 2}})
@@ -148,6 +154,7 @@ func TestPartitionsAreAddedToAnUnevenTopic(t *testing.T) {
 // Partitions are added only when no partition is being moved, because they would get the number of
 // replicas of the reassignment.
 func TestNewPartitionsWaitForReassignments(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}})
 	r := b.imported(topic)

@@ -28,6 +28,7 @@ func (b bench) interrupted(p *acctest.Plan, topic string, moving ...int32) accte
 // After Ctrl-C, apply submits no more reassignments, and those in progress continue. The error says
 // so. The next apply finishes the work and elects the preferred leaders.
 func TestReassignmentsContinueAfterAnInterrupt(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	b.reassignment(values{"max_moves_per_broker": 2})
 	replicas, want := lists{{1, 2}, {1, 2}, {1, 2}, {1, 2}}, lists{{3, 1}, {3, 1}, {3, 1}, {3, 1}}
@@ -54,6 +55,7 @@ func TestReassignmentsContinueAfterAnInterrupt(t *testing.T) {
 // moved get their previous replicas. Apply restores their order, which a cancellation alone would
 // lose. The other partitions do not change. The same is true if replicas are only added.
 func TestReassignmentsAreCancelledAfterAnInterrupt(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	b.reassignment(values{"max_moves_per_broker": 2})
 	replicas := lists{{3, 1}, {3, 1}, {3, 1}, {3, 1}, {3, 1}}
@@ -87,6 +89,7 @@ func TestReassignmentsAreCancelledAfterAnInterrupt(t *testing.T) {
 // The first apply is interrupted, and its reassignment continues. The second one cancels it and
 // restores the order of the replicas, which the first one has noted.
 func TestCancellationRestoresTheOrderFromAnEarlierApply(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{3, 1}})
 	r := b.imported(topic)

@@ -60,6 +60,7 @@ func TestInvalidConfigurationIsRejectedWithoutACluster(t *testing.T) {
 
 // Fewer partitions are an error of the plan, not a replacement, and cannot be skipped.
 func TestFewerPartitionsAreAnErrorOfThePlan(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	replicas := lists{{1}, {2}, {3}}
 	topic := b.topic(replicas)
@@ -85,6 +86,7 @@ func TestFewerPartitionsAreAnErrorOfThePlan(t *testing.T) {
 // Unknown brokers and impossible numbers are errors of the plan that name the partition and the
 // brokers of the cluster.
 func TestUnknownBrokersAreAnErrorOfThePlan(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	r := b.imported(topic)
@@ -122,6 +124,7 @@ func TestUnknownBrokersAreAnErrorOfThePlan(t *testing.T) {
 
 // The error of one topic does not affect the plans of the others.
 func TestInvalidTopicDoesNotAffectOtherPlans(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	w := b.tf.Walk()
 	for i, config := range []values{computed(b.topic(lists{{1}}), 1, 2), computed(b.topic(lists{{1}}), 1, 9), computed(b.topic(lists{{1}}), 1, 3)} {

@@ -14,7 +14,8 @@ import (
 )
 
 // own is the cluster of this package's tests, which move replicas and stop brokers: five brokers in
-// three racks, two of which have two brokers. The tests run one after the other.
+// three racks, two of which have two brokers. A test runs in parallel only if it leaves the brokers
+// and their rates alone, and does not depend on the reassignments of other topics.
 var own = testbed.PackageCluster{Options: testbed.Options{Brokers: 5}, Prepare: limitThrottled}
 
 // limitThrottled gives every broker a rate that is too low to copy a few megabytes during a test.

@@ -11,6 +11,7 @@ import (
 // Switching between assignment and partitions, or removing an attribute, is no diff if the replicas
 // satisfy both configurations.
 func TestEquivalentConfigurationIsNoChange(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	config := computed(topic, 3, 2).With("placement", among(1, 2, 3))
@@ -51,6 +52,7 @@ func TestEquivalentConfigurationIsNoChange(t *testing.T) {
 // With unknown values, apply chooses the replicas, for a create and an update. The plan that
 // Terraform makes during the apply knows them.
 func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	for name, c := range map[string]struct{ unknown, known values }{
@@ -82,6 +84,7 @@ func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
 
 // If the cluster's address is unknown, creates are planned without the cluster.
 func TestCreateIsPlannedWithoutAClusterAddress(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}})
 	r := b.tf.Resource(typeName)
@@ -97,6 +100,7 @@ func TestCreateIsPlannedWithoutAClusterAddress(t *testing.T) {
 
 // A change of attributes that only the provider uses, such as timeouts, sends no request.
 func TestProviderSideAttributesSendNothing(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	config := computed(topic, 2, 1)
@@ -119,6 +123,7 @@ func TestProviderSideAttributesSendNothing(t *testing.T) {
 // Two resources for the replicas of one topic are an error of the plan, in any order. A forced
 // replacement is only one resource.
 func TestTwoResourcesForOneTopicAreRejected(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	config := computed(topic, 2, 1)

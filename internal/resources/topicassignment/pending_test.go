@@ -17,6 +17,7 @@ import (
 // Refresh shows them as pending without a diff while they run. When they are done, the next apply
 // elects the preferred leaders.
 func TestApplyReturnsBeforeTheReassignmentEnds(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}})
 	r := b.imported(topic)
@@ -60,6 +61,7 @@ func TestApplyReturnsBeforeTheReassignmentEnds(t *testing.T) {
 // Without waiting, an apply is done when Kafka has accepted the reassignments. It is no error if
 // the topic cannot be read afterwards.
 func TestApplyWithoutWaitingSurvivesAFailedRead(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}})
 	r := b.imported(topic)
@@ -83,6 +85,7 @@ func TestApplyWithoutWaitingSurvivesAFailedRead(t *testing.T) {
 // After a change of the order without waiting, the election is pending. A plan shows it, and the
 // next apply completes it.
 func TestPendingElectionIsDoneByTheNextApply(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2, 3}})
 	r := b.imported(topic)
@@ -106,6 +109,7 @@ func TestPendingElectionIsDoneByTheNextApply(t *testing.T) {
 
 // Turning wait_for_completion on completes the pending steps.
 func TestWaitForCompletionFinishesPendingSteps(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}})
 	r := b.imported(topic)
@@ -130,6 +134,7 @@ func TestWaitForCompletionFinishesPendingSteps(t *testing.T) {
 // The request to elect leaders fails as a whole. The update ends with an error, state has the
 // replicas and the pending election, and the next apply completes it.
 func TestFailedElectionIsRepeatedByTheNextApply(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2, 3}})
 	r := b.imported(topic)
@@ -175,6 +180,7 @@ func TestFailedElectionIsRepeatedByTheNextApply(t *testing.T) {
 
 // A create that is interrupted leaves no state, and the next create waits for its reassignments.
 func TestCreateWaitsForReassignmentsOfAnInterruptedOne(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1, 2}})
 	r := b.tf.Resource(typeName)
@@ -204,6 +210,7 @@ func TestCreateWaitsForReassignmentsOfAnInterruptedOne(t *testing.T) {
 // An update was killed. State has the old replicas, and the reassignments continue. The next plan
 // computes the same change and names them, and apply waits for them.
 func TestUpdateWaitsForReassignmentsOfAKilledOne(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.held(lists{{1}, {2}, {3}})
 	r := b.imported(topic)

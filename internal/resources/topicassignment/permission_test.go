@@ -28,6 +28,7 @@ func (b bench) rejects(key int16, deny func(kmsg.Response)) (stop func()) {
 // Without DESCRIBE on the cluster, reassignments cannot be listed: a refresh keeps state and warns,
 // an apply fails, and so does the import of a topic whose lists differ in length.
 func TestRefreshWithoutPermissionKeepsState(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	r := b.imported(topic)
@@ -54,6 +55,7 @@ func TestRefreshWithoutPermissionKeepsState(t *testing.T) {
 // Kafka rejects one partition, and the others are moved. The error has the broker's message, state
 // has the current replicas, and the next plan shows the rejected partition.
 func TestRejectedPartitionIsPlannedAgain(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	before, want := lists{{1}, {2}, {3}}, lists{{2}, {3}, {4}}
 	topic := b.topic(before)
@@ -98,6 +100,7 @@ func TestRejectedPartitionIsPlannedAgain(t *testing.T) {
 // If the cluster does not support reassignments, a change that needs them is an error of the plan.
 // Other changes work.
 func TestUnsupportedReassignmentIsAnErrorOfThePlan(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})
 	defer b.rec.Intercept(func(q testbed.Request) testbed.Verdict {

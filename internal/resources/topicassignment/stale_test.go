@@ -24,6 +24,7 @@ func (b bench) rejectedWhole(p *acctest.Plan, says ...string) {
 
 // Another tool has moved the topic or added partitions since the plan.
 func TestPlanIsOutdatedIfTheTopicHasChanged(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2}, {2, 3}})
 	r := b.imported(topic)
@@ -47,6 +48,7 @@ func TestPlanIsOutdatedIfTheTopicHasChanged(t *testing.T) {
 
 // Another tool has given the topic the planned replicas since the plan. Apply succeeds.
 func TestPlanSucceedsIfTheTopicHasItsReplicasAlready(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1, 2}, {2, 3}})
 	r := b.imported(topic)
@@ -62,6 +64,7 @@ func TestPlanSucceedsIfTheTopicHasItsReplicasAlready(t *testing.T) {
 
 // The topic was deleted and re-created with the same lists since the plan.
 func TestPlanIsOutdatedIfTheTopicWasRecreated(t *testing.T) {
+	t.Parallel()
 	b := newBench(t)
 	replicas := lists{{1, 2}}
 	topic := b.topic(replicas)
