@@ -154,11 +154,17 @@ func (r *Recorder) Reset() {
 	r.requests = nil
 }
 
-// String lists all requests, one in each line, for failure messages.
+// String lists the first requests, for the message of a failed test.
 func (r *Recorder) String() string {
+	const listed = 30
+	requests := r.Requests()
+
 	var text string
-	for _, q := range r.Requests() {
+	for _, q := range requests[:min(listed, len(requests))] {
 		text += fmt.Sprintf("broker %d: %s\n", q.Broker, q)
+	}
+	if len(requests) > listed {
+		text += fmt.Sprintf("and %d more requests\n", len(requests)-listed)
 	}
 	return text
 }

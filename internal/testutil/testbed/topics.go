@@ -134,7 +134,12 @@ func (c *Cluster) WaitTopic(t testing.TB, name string, partitions int32) {
 // waitTopics is [Cluster.WaitTopic] for several topics, with one request to each broker.
 func (c *Cluster) waitTopics(t testing.TB, names []string, partitions int32) {
 	t.Helper()
-	c.EachBroker(t, fmt.Sprintf("topics %q with %d partitions", names, partitions), func(ctx context.Context, broker *kgo.Broker) error {
+	what := fmt.Sprintf("topic %q with %d partitions", names[0], partitions)
+	if len(names) > 1 {
+		what += fmt.Sprintf(", and %d more topics", len(names)-1)
+	}
+
+	c.EachBroker(t, what, func(ctx context.Context, broker *kgo.Broker) error {
 		request := kmsg.NewPtrMetadataRequest()
 		for _, name := range names {
 			request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: kmsg.StringPtr(name)})
