@@ -34,6 +34,9 @@ func New(t testing.TB) *Workspace {
 	t.Helper()
 	w := Bare(t)
 	w.ConfigureCLI(terraformcli.DevOverrides(filepath.Dir(Provider(t))))
+	// The keys for each start of the provider take a third of the CPU time of a small plan. The tests
+	// of the installation and of the demo keep TLS.
+	w.Setenv("TF_DISABLE_PLUGIN_TLS", "1")
 	return w
 }
 

@@ -24,8 +24,11 @@ x-environment: &environment
   KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
   KAFKA_SUPER_USERS: User:ANONYMOUS
   # Small, as many nodes share one machine.
-  KAFKA_HEAP_OPTS: -Xms64m -Xmx256m
-  KAFKA_JVM_PERFORMANCE_OPTS: -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+  KAFKA_HEAP_OPTS: -Xms256m -Xmx256m
+  # A start needs a quarter less CPU time without early garbage collections and the verification of Kafka's classes.
+  KAFKA_JVM_PERFORMANCE_OPTS: >-
+    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m -XX:-UsePerfData
+    -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
   KAFKA_NUM_NETWORK_THREADS: 2
   KAFKA_NUM_IO_THREADS: 4
   KAFKA_LOG_CLEANER_DEDUPE_BUFFER_SIZE: 4194304

@@ -8,6 +8,10 @@ Configuration:
       PatternLayout:
         pattern: "[%d] %p %m (%c)%n"
   Loggers:
+    Logger:
+      # It prints all configs of a broker whenever one of them changes.
+      - name: org.apache.kafka.common.config.AbstractConfig
+        level: WARN
     Root:
       level: INFO
       AppenderRef:
