@@ -228,3 +228,30 @@ func logDirs(id int32, response *kmsg.DescribeLogDirsResponse) BrokerLogDirs {
 	}
 	return all
 }
+
+// fetchShareOffsets reads the first offsets that share groups have not acknowledged (DescribeShareGroupOffsets 90,
+// KIP-932). It sends a frame, because sarama does not have the request.
+func (c *Client) fetchShareOffsets(ctx context.Context, to transport.Target, groups []*ConsumerGroup) error {
+	r := kmsg.NewPtrDescribeShareGroupOffsetsRequest()
+	for _, group := range groups {
+		r.Groups = append(r.Groups, kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: group.Name})
+	}
+	response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.DescribeShareGroupOffsetsResponse]{
+		Message: transport.Frame[*kmsg.DescribeShareGroupOffsetsResponse](r), To: to, Entities: len(groups),
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, group := range groups {
+		found, ok := find(response.Groups, func(g kmsg.DescribeShareGroupOffsetsResponseGroup) bool { return g.GroupID == group.Name })
+		err = cmp.Or(err, groupError(group.Name, ok, found.ErrorCode))
+		for _, t := range found.Topics {
+			for _, p := range t.Partitions {
+				err = cmp.Or(err, groupError(group.Name, true, p.ErrorCode))
+				group.commit(t.Topic, p.Partition, p.StartOffset)
+			}
+		}
+	}
+	return err
+}

@@ -56,7 +56,20 @@ func write[T, Response any](w writer[T, Response], item T) func(context.Context)
 // requests returns a function for each request. It sends the request and reads the response.
 func requests(c *Client) map[kmsg.Key]func(context.Context) error {
 	of, anyBroker := TopicPartitions{"orders": {0}}, transport.Target{}
+	ofGroup := func(send groupsRequest) func(context.Context) error {
+		return func(ctx context.Context) error { return send(ctx, anyBroker, []*ConsumerGroup{{Name: "orders"}}) }
+	}
 	return map[kmsg.Key]func(context.Context) error{
+		kmsg.OffsetFetch:               ofGroup(c.fetchCommitted),
+		kmsg.DescribeShareGroupOffsets: ofGroup(c.fetchShareOffsets),
+		kmsg.DescribeGroups:            ofGroup(c.countClassicMembers),
+		kmsg.ConsumerGroupDescribe:     ofGroup(c.countConsumerMembers),
+		kmsg.ListGroups:                func(ctx context.Context) error { _, err := c.listGroups(ctx, anyBroker); return err },
+		kmsg.ListOffsets: func(ctx context.Context) error {
+			topic := TopicDescription{Name: "orders", Partitions: []PartitionDescription{{Leader: 1}}}
+			_, err := offsetsOf(topic, c.askLeaders(ctx, []TopicDescription{topic}, map[string]int64{"orders": 0}))
+			return err
+		},
 		kmsg.CreateTopics:            write(c.creationWriter(), creation{NewTopic: NewTopic{Name: "orders"}, complete: &NewTopic{}}),
 		kmsg.DeleteTopics:            write(c.deletionWriter(), deletion{name: "orders"}),
 		kmsg.CreatePartitions:        write(c.partitionsWriter(false), NewPartitions{Topic: "orders", Count: 2}),

@@ -173,3 +173,63 @@ func alterScramMessage(r *sarama.AlterUserScramCredentialsRequest) transport.Mes
 		Throttle: func(r *sarama.AlterUserScramCredentialsResponse) time.Duration { return r.ThrottleTime },
 	}
 }
+
+func listOffsetsMessage(r *sarama.OffsetRequest) transport.Message[*sarama.OffsetResponse] {
+	return transport.Message[*sarama.OffsetResponse]{
+		Key:        2,
+		MaxVersion: 6,
+		Send: func(call transport.Call) (*sarama.OffsetResponse, error) {
+			r.Version = call.Version
+			return call.Broker.GetAvailableOffsets(r)
+		},
+		Throttle: func(r *sarama.OffsetResponse) time.Duration { return transport.Milliseconds(r.ThrottleTimeMs) },
+	}
+}
+
+func offsetFetchMessage(r *sarama.OffsetFetchRequest) transport.Message[*sarama.OffsetFetchResponse] {
+	return transport.Message[*sarama.OffsetFetchResponse]{
+		Key:        9,
+		MaxVersion: 8,
+		Send: func(call transport.Call) (*sarama.OffsetFetchResponse, error) {
+			r.Version = call.Version
+			return call.Broker.FetchOffset(r)
+		},
+		Throttle: func(r *sarama.OffsetFetchResponse) time.Duration { return transport.Milliseconds(r.ThrottleTimeMs) },
+	}
+}
+
+func describeGroupsMessage(r *sarama.DescribeGroupsRequest) transport.Message[*sarama.DescribeGroupsResponse] {
+	return transport.Message[*sarama.DescribeGroupsResponse]{
+		Key:        15,
+		MaxVersion: 5,
+		Send: func(call transport.Call) (*sarama.DescribeGroupsResponse, error) {
+			r.Version = call.Version
+			return call.Broker.DescribeGroups(r)
+		},
+		Throttle: func(r *sarama.DescribeGroupsResponse) time.Duration { return transport.Milliseconds(r.ThrottleTimeMs) },
+	}
+}
+
+func listGroupsMessage(r *sarama.ListGroupsRequest) transport.Message[*sarama.ListGroupsResponse] {
+	return transport.Message[*sarama.ListGroupsResponse]{
+		Key:        16,
+		MaxVersion: 5,
+		Send: func(call transport.Call) (*sarama.ListGroupsResponse, error) {
+			r.Version = call.Version
+			return call.Broker.ListGroups(r)
+		},
+		Throttle: func(r *sarama.ListGroupsResponse) time.Duration { return transport.Milliseconds(r.ThrottleTime) },
+	}
+}
+
+func consumerGroupDescribeMessage(r *sarama.ConsumerGroupDescribeRequest) transport.Message[*sarama.ConsumerGroupDescribeResponse] {
+	return transport.Message[*sarama.ConsumerGroupDescribeResponse]{
+		Key:        69,
+		MaxVersion: 1,
+		Send: func(call transport.Call) (*sarama.ConsumerGroupDescribeResponse, error) {
+			r.Version = call.Version
+			return call.Broker.ConsumerGroupDescribe(r)
+		},
+		Throttle: func(r *sarama.ConsumerGroupDescribeResponse) time.Duration { return r.ThrottleTime },
+	}
+}

@@ -98,6 +98,8 @@ const (
 	// aclAlter is the bit of ALTER in a set of authorized operations
 	// (org.apache.kafka.common.acl.AclOperation).
 	aclAlter = 1 << 7
+	// aclDescribe is that of DESCRIBE.
+	aclDescribe = 1 << 8
 	// noOperations stands in a response for a set of authorized operations that was not requested.
 	noOperations = math.MinInt32
 )
@@ -186,15 +188,24 @@ func (i *ClusterInfo) check() error {
 // MayAlterCluster reports whether the principal has ALTER on Cluster (KIP-430). Before Kafka 2.8 it
 // returns ErrUnsupported.
 func (c *Client) MayAlterCluster(ctx context.Context) (bool, error) {
+	return c.may(ctx, aclAlter)
+}
+
+// MayDescribeCluster is MayAlterCluster for DESCRIBE.
+func (c *Client) MayDescribeCluster(ctx context.Context) (bool, error) {
+	return c.may(ctx, aclDescribe)
+}
+
+func (c *Client) may(ctx context.Context, operation int32) (bool, error) {
 	c.wantsOperations.Store(true)
 	facts, err := c.Cluster(ctx, MaxClusterAge)
 	unsupported := facts.askedOperations && facts.operations == noOperations
-	if err == nil && !unsupported && facts.operations&aclAlter == 0 {
+	if err == nil && !unsupported && facts.operations&operation == 0 {
 		// The same apply may have granted it a moment ago.
 		facts, err = c.Cluster(ctx, MinClusterAge)
 	}
 	if err == nil && facts.operations == noOperations {
 		err = fmt.Errorf("authorized operations: %w", ErrUnsupported)
 	}
-	return err == nil && facts.operations&aclAlter != 0, err
+	return err == nil && facts.operations&operation != 0, err
 }

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package kafkaapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
+)
+
+const (
+	opListOffsets = "ListOffsets"
+	// offsetsThreshold is the number of topics that Terraform plans at a time.
+	offsetsThreshold = 10
+)
+
+// ErrNoLeader means that the offsets of a topic are unknown because a partition is offline.
+var ErrNoLeader = errors.New("no leader")
+
+// TopicOffsets is a topic with offsets by partition. Err is set if any of them is unknown.
+type TopicOffsets struct {
+	TopicDescription
+	// First has the offset of the first record that was asked for, and -1 if no record is new enough.
+	First map[int32]int64
+	// End has the offset after the last record that consumers can read.
+	End map[int32]int64
+}
+
+// OffsetReader reads the offsets of topics for one plan (ListOffsets 2). Concurrent calls share requests, and
+// after ten calls with the same question it fetches the answers for the other topics.
+type OffsetReader struct {
+	client  *Client
+	batches batching.Batcher[offsetsRequest, TopicOffsets]
+
+	mu sync.Mutex
+	// prefetched has a prefetch for each maximum age.
+	prefetched map[int64]*batching.Prefetch[TopicOffsets]
+}
+
+type offsetsRequest struct {
+	topic string
+	// maxAge is in milliseconds, or anyAge.
+	maxAge int64
+}
+
+const anyAge = -1
+
+// NewOffsetReader returns a reader that has fetched nothing yet.
+func (c *Client) NewOffsetReader() *OffsetReader {
+	return &OffsetReader{
+		client:     c,
+		prefetched: map[int64]*batching.Prefetch[TopicOffsets]{},
+		batches: batching.Batcher[offsetsRequest, TopicOffsets]{
+			Doing:   waiting[offsetsRequest](opListOffsets),
+			Workers: 1,
+			Start:   c.transport.Start,
+			Send:    c.readOffsets,
+			Fit:     atMost[offsetsRequest](maxNames),
+			Key:     func(r offsetsRequest) any { return r.topic }, // a request can name a partition only once
+		},
+	}
+}
+
+// All returns the range of all records of a topic.
+func (r *OffsetReader) All(ctx context.Context, topic string) TopicOffsets {
+	return r.read(ctx, offsetsRequest{topic, anyAge})
+}
+
+// NewerThan returns the first records whose timestamps are at most so many milliseconds old, without End.
+func (r *OffsetReader) NewerThan(ctx context.Context, topic string, maxAge int64) TopicOffsets {
+	return r.read(ctx, offsetsRequest{topic, maxAge})
+}
+
+func (r *OffsetReader) read(ctx context.Context, request offsetsRequest) TopicOffsets {
+	if found, ok := r.prefetch(request.maxAge).Take(ctx, request.topic); ok {
+		return found
+	}
+
+	found, err := r.batches.Do(ctx, request)
+	found.Err = cmp.Or(err, found.Err)
+	return found
+}
+
+func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
+	fetch := func(ctx context.Context, names []string) map[string]TopicOffsets {
+		requests := convert(names, func(name string) offsetsRequest { return offsetsRequest{name, maxAge} })
+		responses := make(map[string]TopicOffsets, len(names))
+		for _, found := range r.client.readOffsets(ctx, requests) {
+			responses[found.Name] = found // also errors, or each topic would wait for the same timeout again
+		}
+		return responses
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.prefetched[maxAge] == nil {
+		r.prefetched[maxAge] = newTopicPrefetch(r.client, offsetsThreshold, maxNames, fetch)
+	}
+	return r.prefetched[maxAge]
+}
+
+// readOffsets repeats the requests for topics whose leaders have just changed.
+func (c *Client) readOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
+	found := make(map[string]TopicOffsets, len(requests))
+	todo := requests
+	c.repeat(ctx, func() bool {
+		var again []offsetsRequest
+		for i, offsets := range c.requestOffsets(ctx, todo) {
+			found[offsets.Name] = offsets
+			if len(offsets.Partitions) > 0 && isNewLeader(offsets.Err) {
+				again = append(again, todo[i])
+			}
+		}
+		todo = again
+		return len(todo) > 0
+	})
+
+	return convert(requests, func(r offsetsRequest) TopicOffsets { return found[r.topic] })
+}
+
+// isNewLeader reports whether an error is that of a broker which is not ready to lead a partition.
+func isNewLeader(err error) bool {
+	return isTemporary(err) || hasCode(err, sarama.ErrOffsetNotAvailable, sarama.ErrUnknownTopicOrPartition)
+}
+
+// requestOffsets sends one Metadata, and up to two ListOffsets to each leader.
+func (c *Client) requestOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
+	topics := c.DescribeTopics(ctx, convert(requests, func(r offsetsRequest) string { return r.topic }))
+
+	firstTimes, endTimes := map[string]int64{}, map[string]int64{}
+	for _, r := range requests {
+		if r.maxAge == anyAge {
+			firstTimes[r.topic], endTimes[r.topic] = sarama.OffsetOldest, sarama.OffsetNewest
+		} else {
+			firstTimes[r.topic] = max(time.Now().UnixMilli()-r.maxAge, 0)
+		}
+	}
+	first, end := c.askLeaders(ctx, topics, firstTimes), c.askLeaders(ctx, topics, endTimes)
+
+	return convert(topics, func(topic TopicDescription) TopicOffsets {
+		found := TopicOffsets{TopicDescription: topic}
+		if found.Err == nil {
+			found.First, found.Err = offsetsOf(topic, first)
+		}
+		if _, asked := endTimes[topic.Name]; asked && found.Err == nil {
+			found.End, found.Err = offsetsOf(topic, end)
+		}
+		return found
+	})
+}
+
+// leaderCall is a ListOffsets to one broker with its result.
+type leaderCall struct {
+	request  sarama.OffsetRequest
+	response *sarama.OffsetResponse
+	err      error
+}
+
+// askLeaders requests the offsets of the topics that have a time, from all leaders at once.
+func (c *Client) askLeaders(ctx context.Context, topics []TopicDescription, times map[string]int64) map[int32]*leaderCall {
+	calls := map[int32]*leaderCall{}
+	for _, topic := range topics {
+		at, asked := times[topic.Name]
+		for _, p := range topic.Partitions {
+			if !asked || p.Leader < 0 {
+				continue
+			}
+			if calls[p.Leader] == nil {
+				calls[p.Leader] = &leaderCall{}
+			}
+			calls[p.Leader].request.AddBlock(topic.Name, p.Partition, at, 1)
+		}
+	}
+
+	var sending sync.WaitGroup
+	for leader, call := range calls {
+		sending.Go(func() {
+			call.response, call.err = transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetResponse]{
+				Message: listOffsetsMessage(&call.request), MinVersion: 1, To: transport.ToBroker(leader), Entities: len(times),
+			})
+		})
+	}
+	sending.Wait()
+	return calls
+}
+
+func offsetsOf(topic TopicDescription, calls map[int32]*leaderCall) (map[int32]int64, error) {
+	offsets := make(map[int32]int64, len(topic.Partitions))
+	for _, p := range topic.Partitions {
+		call := calls[p.Leader]
+		if call == nil {
+			return nil, fmt.Errorf("partition %d has %w", p.Partition, ErrNoLeader)
+		}
+		if call.err != nil {
+			return nil, call.err
+		}
+
+		block := call.response.GetBlock(topic.Name, p.Partition)
+		if err := outcome(opListOffsets, Topic(topic.Name), block != nil, orZero(block).Err, nil); err != nil {
+			return nil, err
+		}
+		offsets[p.Partition] = block.Offset
+	}
+	return offsets, nil
+}
