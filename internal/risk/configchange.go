@@ -52,6 +52,9 @@ func (c ConfigChange) difference(key string) string {
 	if slices.Contains(c.Hidden, c.name(key)) {
 		was, will = configset.Redacted, configset.Redacted
 	}
+	if c.will(key) == Unknown {
+		will = Unknown
+	}
 
 	if _, existed := c.Was[c.name(key)]; !existed {
 		return fmt.Sprintf("%s: %s", c.name(key), will)

@@ -7,5 +7,9 @@
 //	policy.go        fail_on_risks and accept_risks
 //	configchange.go  effective configs before and after a change
 //	configrules.go   the table of rules about configs
+//	retention.go     the rules about configs that delete records
+//	records.go       facts about records and groups, and counts from them
+//	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go through its brokers
+//	keyorder.go      key_order
 //	units.go         durations, sizes and counts for people
 package risk

@@ -41,13 +41,18 @@ func Note(detail string) Finding {
 	return Finding{Summary: "Planned change does no harm now", Detail: detail}
 }
 
+// IsNote reports whether the finding is no risk.
+func (f Finding) IsNote() bool { return f.Risk == "" }
+
+const notCheckedSummary = "Risk of a planned change was not checked"
+
 // NotChecked returns a finding about a risk whose facts could not be read. It fails a plan like the risk
 // itself. question completes "The provider did not check", and reason has the cause and the remedy.
 func NotChecked(name Name, object, question, reason string) Finding {
 	return Finding{
 		Risk:    name,
 		Object:  object,
-		Summary: "Risk of a planned change was not checked",
+		Summary: notCheckedSummary,
 		Detail:  "The provider did not check " + question + ": " + reason,
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-const week = "604800000" // the default retention of brokers
+const week = "7 days" // the default retention of brokers
 
 // Topics inherit retention and cleanup from their brokers. A reset or a destroy can also lower
 // them.
@@ -18,10 +18,10 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 		before, after any // after is nil for a destroy
 		lines         []string
 	}{
-		"lowered":             {configs{}, configs{"log.retention.ms": "3600000"}, []string{"log.retention.ms: " + week + " -> 3600000"}},
-		"reset":               {configs{"log.retention.ms": "-1"}, configs{}, []string{"log.retention.ms: -1 -> " + week}},
-		"destroyed":           {configs{"log.cleanup.policy": "compact", "log.retention.ms": "-1"}, nil, []string{"log.retention.ms: -1 -> " + week, "log.cleanup.policy: compact -> delete"}},
-		"size":                {configs{}, configs{"log.retention.bytes": "1000000"}, []string{"log.retention.bytes: -1 -> 1000000"}},
+		"lowered":             {configs{}, configs{"log.retention.ms": "3600000"}, []string{"log.retention.ms: " + week + " -> 1 hour"}},
+		"reset":               {configs{"log.retention.ms": "-1"}, configs{}, []string{"log.retention.ms: unlimited -> " + week}},
+		"destroyed":           {configs{"log.cleanup.policy": "compact", "log.retention.ms": "-1"}, nil, []string{"log.retention.ms: unlimited -> " + week, "log.cleanup.policy: compact -> delete"}},
+		"size":                {configs{}, configs{"log.retention.bytes": "1000000"}, []string{"log.retention.bytes: unlimited -> 977 KiB"}},
 		"compacted":           {configs{}, configs{"log.cleanup.policy": "compact"}, []string{"log.cleanup.policy: delete -> compact", "rejects new records without a key"}},
 		"raised":              {configs{}, configs{"log.retention.ms": "604800001"}, nil},
 		"destroyed to longer": {configs{"log.retention.ms": "3600000"}, nil, nil},
@@ -60,11 +60,11 @@ func TestDataLossWarningIgnoresBrokersThatOverrideTheDefault(t *testing.T) {
 	h.Provider["plan_validation"] = "off"
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.retention.ms": "-1"})
 	text := h.Plan(h.Resource(typeName), ofDefault(configs{"log.retention.ms": "3600000"})).Diagnostics.Warnings().String()
-	if !strings.Contains(text, "log.retention.ms: "+week+" -> 3600000 (broker 2, broker 3)") {
+	if !strings.Contains(text, "log.retention.ms: "+week+" -> 1 hour (broker 2, broker 3)") {
 		t.Errorf("%s", text)
 	}
 	text = h.Plan(h.Resource(typeName), ofBroker(1, configs{})).Diagnostics.Warnings().String()
-	if !strings.Contains(text, "Undeclared configs of broker 1") || !strings.Contains(text, "log.retention.ms: -1 -> "+week) {
+	if !strings.Contains(text, "Undeclared configs of broker 1") || !strings.Contains(text, "log.retention.ms: unlimited -> "+week) {
 		t.Errorf("%s", text)
 	}
 }

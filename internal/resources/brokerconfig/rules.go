@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/configs"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // rules has the checks that only brokers need.
@@ -41,23 +42,26 @@ func (r rules) Unmanaged(ctx context.Context, entity kafkaapi.Entity) (configset
 // Inspect finds mistyped keys and secrets in the open, which a broker would store, and warns where
 // a broker hides a cluster default and where brokers delete more than before.
 func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagnostics {
-	if planned.Destroys && !planned.ChangesRetention() {
+	onlyRisks := planned.Destroys || planned.Incomplete
+	mayLose := r.Run.ChecksRisks() && risk.Concerns(risk.DataLoss, planned.Change.Keys())
+	if onlyRisks && !mayLose {
 		return nil
 	}
+
 	brokers, err := r.consult(ctx, planned)
 	var diags diag.Diagnostics
 	switch {
-	case planned.Destroys && errors.Is(err, kafkaapi.ErrBrokerUnavailable):
-		return nil // reported where the destroy is validated
-	case planned.Destroys && err != nil:
-		return configs.WarnRetentionUnread(planned, err)
+	case onlyRisks:
 	case err != nil:
-		return diag.Diagnostics{notInspected(planned, err)}
-	case !planned.Destroys:
+		diags.Append(notInspected(planned, err))
+	default:
 		diags.Append(judgeKeys(planned, brokers)...)
 		diags.Append(shadows(planned, brokers)...)
 	}
-	diags.Append(configs.WarnDataLoss(planned, "In topics without a value of their own, ", retention(planned, brokers))...)
+
+	if mayLose && !diags.HasError() {
+		diags.Append(r.Run.Report(r.dataLoss(ctx, planned, brokers, err)...)...)
+	}
 	return diags
 }
 
@@ -277,37 +281,4 @@ func notInForce(change configset.Change, brokers described) []string {
 		}
 	}
 	return stale
-}
-
-// retention returns the retention that topics without a value of their own inherit from each concerned
-// broker, before and after the change. A change of the cluster default has no effect on a broker with its
-// own value.
-func retention(planned configs.Planned, brokers described) []configs.Retention {
-	_, isNamed := planned.Entity.BrokerID()
-	layer := kafkaapi.SourceDynamicDefaultBroker
-	if isNamed {
-		layer = kafkaapi.SourceDynamicBroker
-	}
-	var all []configs.Retention
-	for _, broker := range brokers {
-		if isNamed && broker.Entity != planned.Entity {
-			continue
-		}
-		r := configs.Retention{Was: map[string]string{}, Will: map[string]string{}}
-		if !isNamed {
-			r.Broker = broker.Entity.String()
-		}
-		for _, key := range configs.RetentionKeys() {
-			c, _ := kafkaapi.FindConfig(broker.Configs, "log."+key)
-			if value, ok := configs.RetentionOf(broker.Configs); ok && key == configs.RetentionMs {
-				c.Value = value
-			}
-			r.Was[c.Name], r.Will[c.Name] = c.Value, c.Value
-			if isNamed || !broker.Entity.Own(c) {
-				r.Will[c.Name] = configs.After(c, planned.Change, layer)
-			}
-		}
-		all = append(all, r)
-	}
-	return all
 }

@@ -10,6 +10,7 @@
 //	registry.go    the objects of a plan or apply, and their keys
 //	owners.go      one owner for each object, and one writer at a time
 //	risks.go       findings of package risk as warnings and errors
+//	records.go     reads the facts about records and consumer groups for package risk
 //	remedies.go    why a request failed and how to correct it, as text
 //	quote.go       names of users as text in messages
 //	state.go       private state, imports, and the state that other providers wrote

@@ -20,7 +20,7 @@ func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 	var diags diag.Diagnostics
 	for _, f := range findings {
 		switch {
-		case f.Risk == "":
+		case f.IsNote():
 			diags.AddWarning(f.Summary, f.Detail)
 		case r.Risks.Fails(f) && !r.isCertainlyApply():
 			diags.AddError(f.Summary, fmt.Sprintf("%s\n\nfail_on_risks stops this plan. To make the change anyway, "+

@@ -105,6 +105,11 @@ func (p *lifecycle) Delete(ctx context.Context, f former, id string) diag.Diagno
 func (p *lifecycle) PlanCreate(ctx context.Context, t declaredTopic, replicas assignment.Change, private shared.PrivateReader) (assignment.Fields, diag.Diagnostics) {
 	replaced, diags := shared.ReadPrivate[former](ctx, private, formerKey)
 	diags.Append(p.protect(replaced, path.Empty(), "This plan replaces the resource", keepResource)...)
+	if replaced.Name != "" && len(p.Run.Risks.FailOn) > 0 && !diags.HasError() {
+		// With -replace, only this call shows the replacement, and Terraform drops its warnings.
+		diags.Append(p.reportDeletion(ctx, replaced, "This plan replaces the resource.").Errors()...)
+	}
+
 	replicas.Creates = true
 	planned, more := p.Replicas.Plan(ctx, replicas)
 	diags.Append(more...)
@@ -119,7 +124,7 @@ func (p *lifecycle) PlanCreate(ctx context.Context, t declaredTopic, replicas as
 	if replaced.Name == "" && !diags.HasError() {
 		if tainted, ok := p.tainted(t.Name); ok {
 			replaced = tainted
-			diags.Append(deletionWarning(tainted, "The resource is tainted. To keep the topic, run terraform untaint with its address."))
+			diags.Append(p.reportDeletion(ctx, tainted, "The resource is tainted. To keep the topic, run terraform untaint with its address.")...)
 		}
 	}
 	if p.Run.Kafka != nil && !p.Run.IsApplying() && !diags.HasError() {

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // former is the topic that a plan started from.
@@ -56,35 +57,44 @@ func (p *lifecycle) protect(f former, at path.Path, cause, keep string) diag.Dia
 			"deletable_topics in the provider block or to KAFKA_DELETABLE_TOPICS.", cause, keep))}
 }
 
-// deletionWarning returns the warning that apply deletes the topic.
-func deletionWarning(f former, detail string) diag.Diagnostic {
-	if f.Protected {
-		detail += " The topic is protected, but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion."
+// reportDeletion reports the records that are lost when apply deletes the topic.
+func (p *lifecycle) reportDeletion(ctx context.Context, f former, reason string) diag.Diagnostics {
+	if !p.Run.ChecksRisks() {
+		return nil
 	}
-	return diag.NewWarningDiagnostic(fmt.Sprintf("All records of topic %q will be deleted", f.Name), detail)
+	if f.Protected {
+		reason += " The topic is protected, but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion."
+	}
+
+	findings := p.Run.CheckLoss(ctx, risk.LossByDeletion(f.Name, reason))
+	if f.Protected && findings[0].IsNote() { // Terraform folds notes, and the plan has to name each protected topic.
+		summary := fmt.Sprintf("All records of topic %q will be deleted", f.Name)
+		return diag.Diagnostics{diag.NewWarningDiagnostic(summary, reason+" It has no records now.")}
+	}
+	return p.Run.Report(findings...)
 }
 
 // PlanDestroy allows the deletion of a topic.
-func (p *lifecycle) PlanDestroy(f former) diag.Diagnostics {
+func (p *lifecycle) PlanDestroy(ctx context.Context, f former) diag.Diagnostics {
 	p.Run.PlanDestroy(claimOf(f.Name))
 	diags := p.protect(f, path.Empty(), "This plan destroys the resource", keepResource)
 	diags.Append(p.release(f.Name)...)
-	if f.Protected && !diags.HasError() {
-		diags.Append(deletionWarning(f, "This plan destroys the resource."))
+	if !diags.HasError() {
+		diags.Append(p.reportDeletion(ctx, f, "This plan destroys the resource.")...)
 	}
 	return diags
 }
 
 // PlanRename allows a replacement because of a new name.
-func (p *lifecycle) PlanRename(f former, name types.String) diag.Diagnostics {
-	diags := p.planReplacement(f, path.Root("name"), fmt.Sprintf("Kafka cannot rename a topic, so the new name %s replaces it", name),
+func (p *lifecycle) PlanRename(ctx context.Context, f former, name types.String) diag.Diagnostics {
+	diags := p.planReplacement(ctx, f, path.Root("name"), fmt.Sprintf("Kafka cannot rename a topic, so the new name %s replaces it", name),
 		"To keep the topic, restore its name, and declare the new topic in a resource of its own.")
 	return append(diags, p.release(f.Name)...)
 }
 
 // PlanFewerPartitions allows a replacement only if the configuration lowered the number. grewFrom is
 // the number before partitions were added outside Terraform, 0 if none were.
-func (p *lifecycle) PlanFewerPartitions(f former, now, wanted, grewFrom int32) diag.Diagnostics {
+func (p *lifecycle) PlanFewerPartitions(ctx context.Context, f former, now, wanted, grewFrom int32) diag.Diagnostics {
 	at := path.Root("partitions")
 	if grewFrom > 0 && wanted >= grewFrom {
 		return diag.Diagnostics{diag.NewAttributeErrorDiagnostic(at, fmt.Sprintf("Topic %q has more partitions than declared", f.Name),
@@ -92,14 +102,18 @@ func (p *lifecycle) PlanFewerPartitions(f former, now, wanted, grewFrom int32) d
 				"To delete the topic and all its records, run terraform destroy -refresh=false -target=ADDRESS with the address of the resource. The next apply creates it with %d partitions.",
 				now, wanted, now, wanted))}
 	}
-	return p.planReplacement(f, at, fmt.Sprintf("Kafka cannot remove partitions, so a change from %d to %d replaces the topic", now, wanted), fmt.Sprintf("To keep the topic, set partitions = %d.", now))
+	return p.planReplacement(ctx, f, at, fmt.Sprintf("Kafka cannot remove partitions, so a change from %d to %d replaces the topic", now, wanted), fmt.Sprintf("To keep the topic, set partitions = %d.", now))
 }
 
-// planReplacement returns an error if the topic is protected, and otherwise a warning.
-func (p *lifecycle) planReplacement(f former, at path.Path, cause, keep string) diag.Diagnostics {
+// planReplacement returns an error if the topic is protected, and otherwise reports the lost records.
+func (p *lifecycle) planReplacement(ctx context.Context, f former, at path.Path, cause, keep string) diag.Diagnostics {
 	if diags := p.protect(f, at, cause, keep); diags.HasError() {
 		return diags
 	}
-	warning := deletionWarning(f, cause+": apply deletes it with all its records and creates an empty one.")
-	return diag.Diagnostics{diag.WithPath(at, warning)}
+
+	var diags diag.Diagnostics
+	for _, d := range p.reportDeletion(ctx, f, cause+": apply deletes it with all its records and creates an empty one.") {
+		diags.Append(diag.WithPath(at, d))
+	}
+	return diags
 }

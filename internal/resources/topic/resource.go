@@ -91,7 +91,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		resp.Diagnostics.Append(r.run.CheckPrior(ctx, shared.TopicKey(state.Name.ValueString()), typeName)...)
 	}
 	if req.Plan.Raw.IsNull() {
-		resp.Diagnostics.Append(r.lifecycle.PlanDestroy(state.former())...)
+		resp.Diagnostics.Append(r.lifecycle.PlanDestroy(ctx, state.former())...)
 		return
 	}
 	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
@@ -112,9 +112,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		plan.replicaFields, diags = r.lifecycle.PlanCreate(ctx, config.topic(), change, req.Private)
 		resp.Diagnostics.Append(diags...)
 	case !plan.Name.Equal(state.Name):
-		resp.Diagnostics.Append(r.lifecycle.PlanRename(state.former(), plan.Name)...)
+		resp.Diagnostics.Append(r.lifecycle.PlanRename(ctx, state.former(), plan.Name)...)
 	case wants > 0 && wants < has:
-		resp.Diagnostics.Append(r.lifecycle.PlanFewerPartitions(state.former(), has, wants, private.GrewFrom)...)
+		resp.Diagnostics.Append(r.lifecycle.PlanFewerPartitions(ctx, state.former(), has, wants, private.GrewFrom)...)
 		resp.RequiresReplace.Append(path.Root(attrPartitions))
 	default:
 		change.State, change.Private = &state.replicaFields, private

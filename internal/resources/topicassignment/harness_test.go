@@ -190,7 +190,8 @@ func mentions(t testing.TB, d acctest.Diagnostic, texts ...string) {
 func warned(t testing.TB, all acctest.Diagnostics, summary string) acctest.Diagnostic {
 	t.Helper()
 	for _, d := range all.Warnings() {
-		if strings.HasPrefix(d.Summary, summary) {
+		// A note has its title in the detail, because all notes share a summary.
+		if strings.HasPrefix(d.Summary, summary) || strings.Contains("\n"+d.Detail, "\n"+summary) {
 			return d
 		}
 	}

@@ -21,15 +21,14 @@ func TestAccTopicConfig_mayDeleteData(t *testing.T) {
 	recorder := testbed.Record(t, cluster)
 	block := cli.ProviderBlock(recorder.BootstrapServers())
 	declared := map[string]string{"cleanup.policy": "compact", "retention.ms": "1209600000"}
-	inherited := configInForce(t, admin, topic, "retention.ms")
-	warning := fmt.Sprintf("Warning: The change of topic %q may delete data", topic)
+	warning := fmt.Sprintf("The change of topic %q may delete data", topic)
 
 	w.Write("main.tf", block+resourceBlock("precious", topic, declared))
 	w.Run("apply", "-auto-approve").Succeeds().Says(warning, "cleanup.policy: delete -> compact", "rejects new records without a key")
 
 	w.Write("main.tf", block+resourceBlock("precious", topic, map[string]string{"retention.ms": "3600000"}))
-	w.Run("plan").Succeeds().Says(warning, "cleanup.policy: compact -> delete", "retention.ms: 1209600000 -> 3600000")
-	w.Run("plan", "-destroy").Succeeds().Says(warning, "cleanup.policy: compact -> delete", "retention.ms: 1209600000 -> "+inherited)
+	w.Run("plan").Succeeds().Says(warning, "cleanup.policy: compact -> delete", "retention.ms: 14 days -> 1 hour")
+	w.Run("plan", "-destroy").Succeeds().Says(warning, "cleanup.policy: compact -> delete", "retention.ms: 14 days -> 7 days")
 
 	recorder.Reset()
 	w.Write("main.tf", block+resourceBlock("precious", topic, declared, `on_destroy = "keep"`))

@@ -18,25 +18,25 @@ func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
 		before, after any // after is nil for a destroy
 		lines         []string
 	}{
-		"retention lowered":         {configs{"retention.ms": day}, configs{"retention.ms": hour}, []string{"retention.ms: " + day + " -> " + hour}},
-		"retention by size":         {configs{"retention.bytes": "-1"}, configs{"retention.bytes": "1000"}, []string{"retention.bytes: -1 -> 1000"}},
-		"unlimited to limited":      {configs{"retention.ms": "-1"}, configs{"retention.ms": day}, []string{"retention.ms: -1 -> " + day}},
-		"reset to a lower one":      {configs{"retention.ms": "-1"}, configs{}, []string{"retention.ms: -1 -> "}},
-		"compaction to deletion":    {configs{"cleanup.policy": "compact"}, configs{"cleanup.policy": "delete"}, []string{"cleanup.policy: compact -> delete: old records"}},
+		"retention lowered":         {configs{"retention.ms": day}, configs{"retention.ms": hour}, []string{"retention.ms: 1 day -> 1 hour"}},
+		"retention by size":         {configs{"retention.bytes": "-1"}, configs{"retention.bytes": "1000"}, []string{"retention.bytes: unlimited -> 1000 B"}},
+		"unlimited to limited":      {configs{"retention.ms": "-1"}, configs{"retention.ms": day}, []string{"retention.ms: unlimited -> 1 day"}},
+		"reset to a lower one":      {configs{"retention.ms": "-1"}, configs{}, []string{"retention.ms: unlimited -> "}},
+		"compaction to deletion":    {configs{"cleanup.policy": "compact"}, configs{"cleanup.policy": "delete"}, []string{"cleanup.policy: compact -> delete"}},
 		"deletion added":            {configs{"cleanup.policy": "compact"}, configs{"cleanup.policy": "compact,delete"}, []string{"cleanup.policy: compact -> compact,delete"}},
-		"compaction reset":          {configs{"cleanup.policy": "compact"}, configs{}, []string{"cleanup.policy: compact -> delete: old records"}},
-		"destroy of compaction":     {configs{"cleanup.policy": "compact"}, nil, []string{"cleanup.policy: compact -> delete: old records"}},
-		"destroy of retention":      {configs{"retention.ms": "-1"}, nil, []string{"retention.ms: -1 -> "}},
-		"both":                      {configs{"cleanup.policy": "compact", "retention.ms": day}, configs{"retention.ms": hour}, []string{"cleanup.policy: compact -> delete", "retention.ms: " + day + " -> " + hour}},
+		"compaction reset":          {configs{"cleanup.policy": "compact"}, configs{}, []string{"cleanup.policy: compact -> delete"}},
+		"destroy of compaction":     {configs{"cleanup.policy": "compact"}, nil, []string{"cleanup.policy: compact -> delete"}},
+		"destroy of retention":      {configs{"retention.ms": "-1"}, nil, []string{"retention.ms: unlimited -> "}},
+		"both":                      {configs{"cleanup.policy": "compact", "retention.ms": day}, configs{"retention.ms": hour}, []string{"cleanup.policy: compact -> delete", "retention.ms: 1 day -> 1 hour"}},
 		"raised":                    {configs{"retention.ms": hour}, configs{"retention.ms": day}, nil},
 		"compacted only":            {configs{"cleanup.policy": "compact", "retention.ms": day}, configs{"cleanup.policy": "compact", "retention.ms": hour}, nil},
 		"limited to unlimited":      {configs{"retention.ms": hour}, configs{"retention.ms": "-1"}, nil},
-		"deletion to compaction":    {configs{"cleanup.policy": "delete"}, configs{"cleanup.policy": "compact"}, []string{"cleanup.policy: delete -> compact: Kafka deletes all but the newest record of each key"}},
-		"compaction added":          {configs{}, configs{"cleanup.policy": "compact,delete"}, []string{"cleanup.policy: delete -> compact,delete: Kafka deletes all but"}},
+		"deletion to compaction":    {configs{"cleanup.policy": "delete"}, configs{"cleanup.policy": "compact"}, []string{"cleanup.policy: delete -> compact. Kafka deletes all but the newest record of each key"}},
+		"compaction added":          {configs{}, configs{"cleanup.policy": "compact,delete"}, []string{"cleanup.policy: delete -> compact,delete. Kafka deletes all but"}},
 		"another config":            {configs{"retention.ms": hour, "flush.ms": "1"}, configs{"retention.ms": hour, "flush.ms": "2"}, nil},
 		"another spelling":          {configs{"retention.ms": hour}, configs{"retention.ms": "0" + hour}, nil},
 		"list with blanks":          {configs{"cleanup.policy": "compact"}, configs{"cleanup.policy": " compact , delete "}, []string{"cleanup.policy: compact -> "}},
-		"with a rejected config":    {configs{"retention.ms": day, "flush.ms": "1"}, configs{"retention.ms": hour, "flush.ms": "x"}, []string{"retention.ms: " + day + " -> " + hour}},
+		"with a rejected config":    {configs{"retention.ms": day, "flush.ms": "1"}, configs{"retention.ms": hour, "flush.ms": "x"}, []string{"retention.ms: 1 day -> 1 hour"}},
 		"destroy raises retention":  {configs{"retention.ms": hour}, nil, nil},
 		"destroy of another config": {configs{"flush.ms": "1"}, nil, nil},
 	} {
@@ -53,8 +53,8 @@ func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
 				return
 			}
 			got := warnings.OneWarning(t)
-			if want := fmt.Sprintf("The change of topic %q may delete data", b.topic); got.Summary != want {
-				t.Errorf("Summary %q, want %q", got.Summary, want)
+			if want := fmt.Sprintf("The change of topic %q may delete data", b.topic); !strings.HasPrefix(got.Detail, want) {
+				t.Errorf("Detail %q, want %q", got.Detail, want)
 			}
 			for _, line := range c.lines {
 				if !strings.Contains(got.Detail, line) {
@@ -74,7 +74,7 @@ func TestCreateThatMayDeleteDataGetsAWarning(t *testing.T) {
 	said := b.tf.Plan(b.resource, b.declare(configs{"retention.ms": "1000"})).Diagnostics
 	said.NoErrors(t)
 	text := said.String()
-	for _, want := range []string{"may delete data", "cleanup.policy: compact -> delete", "retention.ms: -1 -> 1000", "Undeclared configs"} {
+	for _, want := range []string{"may delete data", "cleanup.policy: compact -> delete", "retention.ms: unlimited -> 1 second", "Undeclared configs"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not in\n%s", want, text)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // shownPartitions is how many partitions a warning lists.
@@ -29,9 +30,6 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 	var lines []string
 	if len(cost.Changes) > 0 {
 		lines = append(lines, p.copiesText(ctx, c, cost))
-	}
-	if added := len(c.wanted) - len(c.target); added > 0 {
-		lines = append(lines, newPartitionsText(added, len(c.wanted)))
 	}
 	if cost.Leaders > 0 {
 		lines = append(lines, fmt.Sprintf("The preferred leader of %s changes.", shared.Count(cost.Leaders, "partition")))
@@ -60,12 +58,25 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 			lines = append(lines, fmt.Sprintf("  %d: %s", partition, placement.IDs(replicas)))
 		}
 	}
-	p.diags.AddWarning(fmt.Sprintf("New replica assignment of topic %q", p.Topic), strings.Join(lines, "\n"))
+
+	copies := cost.Bytes > 0 || cost.Replicas > 0 && cost.UnknownSizes > 0 || len(c.Moving) > 0
+	p.reportCost(ctx, c, strings.Join(lines, "\n"), copies)
 }
 
-func newPartitionsText(added, total int) string {
-	return fmt.Sprintf("Apply adds %s, so the topic has %d. Records with the same key may then go to a different partition.",
-		shared.Count(added, "partition"), total)
+// reportCost gives a change its own summary only if it copies data or meets a reassignment in progress.
+func (p *operation) reportCost(ctx context.Context, c comparison, text string, copies bool) {
+	title := fmt.Sprintf("New replica assignment of topic %q", p.Topic)
+	note := title + ": " + text
+	if copies {
+		p.diags.AddWarning(title, text)
+		note = ""
+	}
+
+	if added := len(c.wanted) - len(c.target); added > 0 {
+		p.reportNewPartitions(ctx, added, len(c.wanted), note)
+	} else if note != "" {
+		p.diags.Append(p.run.Report(risk.Note(note))...)
+	}
 }
 
 func (p *operation) copiesText(ctx context.Context, c comparison, cost placement.Cost) string {

@@ -72,8 +72,7 @@ func (p *operation) planCount(ctx context.Context, s snapshot) {
 		p.reportValidation(p.requestCount(ctx, true))
 	}
 	if !p.diags.HasError() {
-		p.diags.AddWarning(fmt.Sprintf("New replica assignment of topic %q", p.Topic),
-			newPartitionsText(added, p.declared.partitions)+" The cluster chooses the brokers of the new partitions.")
+		p.reportNewPartitions(ctx, added, p.declared.partitions, "The cluster chooses the brokers of the new partitions.")
 	}
 }
 

@@ -13,6 +13,7 @@
 //	remedies.go  the words of errors
 //	snapshot.go  a topic as brokers describe it: its reassignments, and the partitions to add
 //	checks.go    the checks that skip_checks can name
+//	keyorder.go  the risk of new partitions to the order of keys
 //	cost.go      the cost of a plan: the bytes to copy, and the time that this takes
 //
 // The planned replicas follow from configuration, state and private state alone, because Terraform

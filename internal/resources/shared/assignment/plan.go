@@ -48,6 +48,7 @@ func (p *Part) Plan(ctx context.Context, change Change) (Fields, diag.Diagnostic
 	switch {
 	case !known:
 		plan.setUnknown()
+		plan.reportUnknownReplicas(ctx)
 	case change.State != nil && change.keepsReplicas(plan.declared):
 		state := change.State
 		plan.Planned.Assignment, plan.Planned.ReassignmentPending = state.Assignment, state.ReassignmentPending

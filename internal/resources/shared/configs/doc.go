@@ -13,7 +13,8 @@
 //	state.go          reads the configs into state, and has the private state
 //	resource.go       Resource: a resource that has configs and nothing else
 //	topicrules.go     the Rules of topics
-//	retention.go      warnings that a change lets Kafka delete records
+//	effective.go      the effective values before and after a change, for package risk
+//	unknown.go        the risks of values that are not known until the apply
 //	remedies.go       errors as text, on the path of the key that caused them
 //
 // Package configset, which is pure, computes the changes. A Part reads the current configs, writes

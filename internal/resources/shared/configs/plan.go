@@ -31,8 +31,12 @@ func (p *Part) PlanCreate(ctx context.Context, r Request) (Values, diag.Diagnost
 	if r.Creates {
 		o.diags.Append(noteSuccessor(ctx, r)...)
 	}
-	if !o.diags.HasError() && o.Run.Kafka != nil && r.Config.namesKnown() {
+	switch {
+	case o.diags.HasError() || o.Run.Kafka == nil:
+	case r.Config.namesKnown():
 		o.checkCreate(ctx)
+	default:
+		o.inspectIncompleteCreate(ctx)
 	}
 	return plannedValues(r.Config), o.diags
 }
@@ -54,6 +58,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.Sensitive = o.spelling(r.State.Sensitive, r.Config.Sensitive)
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
 	if !r.Config.wholeKnown() {
+		o.inspectIncomplete(ctx, o.updateChange())
 		return planned, o.diags
 	}
 	o.warnNotResettable(r.Config.desired())
@@ -213,7 +218,9 @@ func (o *operation) checkCreate(ctx context.Context) {
 		own, _ := ownConfigs(o.Entity, current.Configs)
 		change, undeclared := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 		o.warnUndeclared(undeclared)
-		if o.Config.wholeKnown() && o.check(ctx, change) && o.Entity.Type == kafkaapi.EntityTopic {
+		if !o.Config.wholeKnown() {
+			o.inspectIncomplete(ctx, change)
+		} else if o.check(ctx, change) && o.Entity.Type == kafkaapi.EntityTopic {
 			o.diags.Append(warnDropped(o.Entity, without(change.Keys(), kafkaapi.ConfigNames(current.Configs)))...)
 		}
 	}
@@ -256,7 +263,7 @@ func (o *operation) check(ctx context.Context, change configset.Change) bool {
 	var inspected diag.Diagnostics
 	var inspection sync.WaitGroup
 	inspection.Go(func() { inspected = o.Rules.Inspect(ctx, planned) })
-	if o.Entity.Type != kafkaapi.EntityTopic { // for topics, both are done at the same time, because Inspect only warns
+	if o.Entity.Type != kafkaapi.EntityTopic { // for topics, both are done at the same time, because any change is safe to validate
 		if inspection.Wait(); inspected.HasError() {
 			o.diags.Append(inspected...)
 			return false

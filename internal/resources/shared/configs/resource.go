@@ -212,6 +212,8 @@ func (r *Resource[M, P]) ModifyPlan(ctx context.Context, req resource.ModifyPlan
 		planned, diags = r.part.PlanUpdate(ctx, request)
 	case known:
 		planned, diags = r.part.PlanCreate(ctx, request)
+	default:
+		diags = r.part.planUnknownEntity(request)
 	}
 	resp.Diagnostics.Append(diags...)
 	plan := *config

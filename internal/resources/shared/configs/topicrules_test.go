@@ -3,11 +3,12 @@
 package configs
 
 import (
-	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 func TestLosses(t *testing.T) {
@@ -23,7 +24,7 @@ func TestLosses(t *testing.T) {
 			Name: name, Value: value, Source: kafkaapi.SourceDynamicTopic, Synonyms: []kafkaapi.Synonym{{Name: name, Value: value, Source: kafkaapi.SourceDynamicTopic}},
 		}
 	}
-	const compaction = "Kafka deletes all but the newest record of each key and all records without a key, and rejects new records without a key"
+	const compaction = "Kafka deletes all but the newest record of each key and all records without a key, and rejects new records without a key."
 	deletes := []kafkaapi.Config{atDefault("cleanup.policy", "delete"), own("retention.ms", "2000", "1000"), atDefault("retention.bytes", "-1")}
 	compacts := []kafkaapi.Config{own("cleanup.policy", "compact", "delete"), own("retention.ms", "2000", "1000"), atDefault("retention.bytes", "-1")}
 	tiered := []kafkaapi.Config{own("remote.storage.enable", "true", "false")}
@@ -34,41 +35,41 @@ func TestLosses(t *testing.T) {
 		want   []string
 	}{
 		"nothing changes":  {before: deletes},
-		"retention falls":  {before: deletes, change: configset.Change{Set: map[string]string{"retention.ms": " 500 "}}, want: []string{"retention.ms: 2000 -> 500"}},
+		"retention falls":  {before: deletes, change: configset.Change{Set: map[string]string{"retention.ms": " 500 "}}, want: []string{"retention.ms: 2 seconds -> 500 milliseconds."}},
 		"retention rises":  {before: deletes, change: configset.Change{Set: map[string]string{"retention.ms": "5000"}}},
 		"limit removed":    {before: deletes, change: configset.Change{Set: map[string]string{"retention.ms": "-1"}}},
-		"limit added":      {before: deletes, change: configset.Change{Set: map[string]string{"retention.bytes": "9"}}, want: []string{"retention.bytes: -1 -> 9"}},
-		"a reset inherits": {before: deletes, change: configset.Change{Delete: []string{"retention.ms"}}, want: []string{"retention.ms: 2000 -> 1000"}},
+		"limit added":      {before: deletes, change: configset.Change{Set: map[string]string{"retention.bytes": "9"}}, want: []string{"retention.bytes: unlimited -> 9 B. Kafka deletes the oldest records of each partition that is larger."}},
+		"a reset inherits": {before: deletes, change: configset.Change{Delete: []string{"retention.ms"}}, want: []string{"retention.ms: 2 seconds -> 1 second."}},
 		"a reset inherits a value that could not be read": {
 			before: []kafkaapi.Config{atDefault("cleanup.policy", "delete"), aloneWith("retention.ms", "2000")},
 			change: configset.Change{Delete: []string{"retention.ms"}},
-			want:   []string{"retention.ms: 2000 -> the inherited value, which could not be read"},
+			want:   []string{"retention.ms: 2 seconds -> (not known yet)."},
 		},
 		"a compacted topic does not delete by retention": {before: compacts, change: configset.Change{Set: map[string]string{"retention.ms": "500"}}},
 		"compaction ends": {
 			before: compacts, change: configset.Change{Delete: []string{"cleanup.policy"}},
-			want: []string{"cleanup.policy: compact -> delete: old records are deleted from now on"},
+			want: []string{"cleanup.policy: compact -> delete."},
 		},
 		"compaction replaces deletion": {
 			before: deletes, change: configset.Change{Set: map[string]string{"cleanup.policy": "compact"}},
-			want: []string{"cleanup.policy: delete -> compact: " + compaction},
+			want: []string{"cleanup.policy: delete -> compact. " + compaction},
 		},
 		"a reset inherits compaction": {
 			before: []kafkaapi.Config{own("cleanup.policy", "delete", "compact")}, change: configset.Change{Delete: []string{"cleanup.policy"}},
-			want: []string{"cleanup.policy: delete -> compact: " + compaction},
+			want: []string{"cleanup.policy: delete -> compact. " + compaction},
 		},
 		"a reset inherits a policy that could not be read": {
 			before: []kafkaapi.Config{aloneWith("cleanup.policy", "delete")}, change: configset.Change{Delete: []string{"cleanup.policy"}},
-			want: []string{"cleanup.policy: delete -> the inherited value, which could not be read: " + compaction},
+			want: []string{"cleanup.policy: delete -> (not known yet). " + compaction},
 		},
 		"deletion joins compaction": {
 			before: compacts, change: configset.Change{Set: map[string]string{"cleanup.policy": "compact , delete"}},
-			want: []string{"cleanup.policy: compact -> compact , delete: old records are deleted from now on"},
+			want: []string{"cleanup.policy: compact -> compact , delete."},
 		},
 		"tiered storage ends": {
 			before: append(tiered, atDefault("remote.log.delete.on.disable", "false")),
 			change: configset.Change{Delete: []string{"remote.storage.enable"}, Set: map[string]string{"remote.log.delete.on.disable": "true"}},
-			want:   []string{"remote.storage.enable: true -> false: all records in tiered storage are deleted"},
+			want:   []string{"remote.storage.enable: true -> false, remote.log.delete.on.disable: false -> true. Kafka deletes all records in tiered storage."},
 		},
 		"tiered storage ends, and its records stay": {
 			before: append(tiered, atDefault("remote.log.delete.on.disable", "false")), change: configset.Change{Set: map[string]string{"remote.storage.enable": "false"}},
@@ -76,7 +77,7 @@ func TestLosses(t *testing.T) {
 		"tiered storage ends with capitals": {
 			before: append(tiered, atDefault("remote.log.delete.on.disable", "false")),
 			change: configset.Change{Set: map[string]string{"remote.storage.enable": "False", "remote.log.delete.on.disable": "True"}},
-			want:   []string{"remote.storage.enable: true -> False: all records in tiered storage are deleted"},
+			want:   []string{"remote.storage.enable: true -> False, remote.log.delete.on.disable: false -> True. Kafka deletes all records in tiered storage."},
 		},
 		"tiered storage stays with capitals": {
 			before: append(tiered, atDefault("remote.log.delete.on.disable", "true")),
@@ -85,7 +86,7 @@ func TestLosses(t *testing.T) {
 		"brokers trim control characters": {
 			before: deletes,
 			change: configset.Change{Set: map[string]string{"retention.ms": "500\x00"}},
-			want:   []string{"retention.ms: 2000 -> 500"},
+			want:   []string{"retention.ms: 2 seconds -> 500 milliseconds."},
 		},
 		"tiered storage begins": {
 			before: []kafkaapi.Config{atDefault("remote.storage.enable", "false"), own("remote.log.delete.on.disable", "true", "false")},
@@ -94,12 +95,13 @@ func TestLosses(t *testing.T) {
 		"brokers reject values that are not numbers": {before: deletes, change: configset.Change{Set: map[string]string{"retention.ms": "sixty"}}},
 		"values of a sensitive config are not shown": {
 			before: deletes, change: configset.Change{Set: map[string]string{"retention.ms": "500"}}, hidden: []string{"retention.ms"},
-			want: []string{"retention.ms: (sensitive value) -> (sensitive value)"},
+			want: []string{"retention.ms: (sensitive value) -> (sensitive value)."},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := Losses([]Retention{retention(test.before, test.change)}, test.hidden); !slices.Equal(got, test.want) {
+			change := effective(Planned{Change: test.change, Hidden: test.hidden}, test.before, kafkaapi.SourceDynamicTopic)
+			if got := risk.LossByConfigs("orders", change).Causes(); got != strings.Join(test.want, "\n") {
 				t.Errorf("losses are %q, expected %q", got, test.want)
 			}
 		})

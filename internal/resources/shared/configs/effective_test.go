@@ -3,50 +3,11 @@
 package configs
 
 import (
-	"slices"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
-
-func TestLimit(t *testing.T) {
-	t.Parallel()
-	ascending := []string{NotRead, "0", " 5 ", "0010", "86400000", "-1"}
-	if !slices.IsSortedFunc(ascending, func(a, b string) int {
-		if limit(a) < limit(b) {
-			return -1
-		}
-		return 1
-	}) {
-		t.Errorf("%q are not in ascending order", ascending)
-	}
-	for _, text := range []string{"-2", "", "ten", "${file:/f:k}"} {
-		if limit(text) != limit("-1") {
-			t.Errorf("%q is a limit", text)
-		}
-	}
-}
-
-func TestDeletes(t *testing.T) {
-	t.Parallel()
-	for policy, want := range map[string]bool{"delete": true, "compact": false, "compact,delete": true, "compact , delete": true, "": false, "deleted": false} {
-		if got := Deletes(policy); got != want {
-			t.Errorf("%q deletes: %t, want %t", policy, got, want)
-		}
-	}
-}
-
-func TestDifference(t *testing.T) {
-	t.Parallel()
-	lower := []Retention{{Was: map[string]string{"retention.ms": "2"}, Will: map[string]string{"retention.ms": "1"}}}
-	if got := Losses(lower, []string{"other"}); !slices.Equal(got, []string{"retention.ms: 2 -> 1"}) {
-		t.Error(got)
-	}
-	if got := Losses(lower, []string{"retention.ms"}); !slices.Equal(got, []string{"retention.ms: (sensitive value) -> (sensitive value)"}) {
-		t.Error(got)
-	}
-}
 
 func TestValueAfterAReset(t *testing.T) {
 	t.Parallel()
@@ -72,10 +33,10 @@ func TestValueAfterAReset(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if !test.ok {
-				test.want = NotRead
+				test.want = risk.Unknown
 			}
 			config := kafkaapi.Config{Name: "retention.ms", Source: kafkaapi.SourceDynamicTopic, Synonyms: test.layers}
-			if got := After(config, configset.Change{Delete: []string{"retention.ms"}}, kafkaapi.SourceDynamicTopic); got != test.want {
+			if got := afterReset(config); got != test.want {
 				t.Errorf("after a reset it is %q, expected %q", got, test.want)
 			}
 		})
@@ -100,8 +61,8 @@ func TestRetentionOf(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got, ok := RetentionOf(test.broker); got != test.want || ok != (test.want != "") {
-				t.Errorf("retention is %q, %t, expected %q", got, ok, test.want)
+			if got := valuesOf(test.broker)["log.retention.ms"]; got != test.want {
+				t.Errorf("retention is %q, expected %q", got, test.want)
 			}
 		})
 	}

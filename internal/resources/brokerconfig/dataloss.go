@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package brokerconfig
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/configs"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// dataLoss judges the change for each topic that inherits from the concerned brokers. err is why their configs
+// could not be read.
+func (r rules) dataLoss(ctx context.Context, planned configs.Planned, brokers described, err error) []risk.Finding {
+	if err != nil {
+		return []risk.Finding{lossNotChecked(planned, shared.Explain(err, "", planned.Secrets...))}
+	}
+
+	defaults := defaultsOf(planned, brokers)
+	if defaults.Causes() == "" {
+		return nil
+	}
+
+	topics, err := r.allTopics(ctx)
+	described := r.Run.Kafka.DescribeConfigs(ctx, topics, kafkaapi.DescribeConfigsOptions{Keys: risk.Keys(risk.DataLoss)})
+
+	findings := make([][]risk.Finding, len(described))
+	var checking sync.WaitGroup
+	for i, topic := range described {
+		if topic.Err == nil {
+			checking.Go(func() { findings[i] = r.Run.CheckLoss(ctx, defaults.LossOf(topic.Entity.Name, ownValues(topic))) })
+		} else if !errors.Is(topic.Err, kafkaapi.ErrUnknownTopic) {
+			err = cmp.Or(err, topic.Err)
+		}
+	}
+	checking.Wait()
+
+	all := slices.Concat(findings...)
+	if err != nil {
+		all = append(all, lossNotChecked(planned, shared.Explain(err, "")+"\n\n"+defaults.Causes()))
+	}
+	return defaults.Findings(planned.Entity.String(), all)
+}
+
+// defaultsOf returns the change of each broker that the planned one concerns.
+func defaultsOf(planned configs.Planned, brokers described) risk.Defaults {
+	defaults := risk.Defaults{}
+	for _, broker := range brokers {
+		if planned.Entity == kafkaapi.ClusterDefault() || planned.Entity == broker.Entity {
+			id, _ := broker.Entity.BrokerID()
+			defaults[id] = configs.BrokerChange(planned, broker)
+		}
+	}
+	return defaults
+}
+
+// allTopics returns the topics of the cluster, or those that it found and an error. Metadata leaves out the topics
+// that the principal may not describe, but the log directories show them.
+func (r rules) allTopics(ctx context.Context) ([]kafkaapi.Entity, error) {
+	names, err := r.Run.Kafka.TopicNames(ctx)
+	sizes, sizesErr := r.Run.PartitionSizes(ctx)
+	names = slices.AppendSeq(names, maps.Keys(sizes))
+	slices.Sort(names)
+
+	var topics []kafkaapi.Entity
+	for _, name := range slices.Compact(names) {
+		topics = append(topics, kafkaapi.Topic(name))
+	}
+	return topics, cmp.Or(err, sizesErr)
+}
+
+// ownValues returns the configs that a topic does not inherit.
+func ownValues(topic kafkaapi.EntityConfigs) risk.Values {
+	own := risk.Values{}
+	for _, config := range topic.Configs {
+		if topic.Entity.Own(config) {
+			own[config.Name] = config.Value
+		}
+	}
+	return own
+}
+
+func lossNotChecked(planned configs.Planned, reason string) risk.Finding {
+	return risk.LossNotChecked("broker/"+cmp.Or(planned.Entity.Name, configs.DefaultName), planned.Entity.String(), reason)
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package shared
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// CheckLoss reads the facts that a loss needs, and returns its findings.
+func (r *Run) CheckLoss(ctx context.Context, loss risk.Loss) []risk.Finding {
+	var records risk.Records
+	if loss.NeedsRecords() {
+		records = r.Records(ctx, loss.Topic)
+	}
+
+	// Each step is needed only if the facts so far leave records in danger.
+	inDanger := func() bool { return records.NotRead == "" && loss.Deletes(records) }
+	if maxAge, ok := loss.MaxAge(); ok && inDanger() {
+		r.addKept(ctx, loss.Topic, maxAge, &records)
+	}
+	if inDanger() {
+		r.addSizes(ctx, loss, &records)
+	}
+	if inDanger() {
+		groups := r.groups(ctx)
+		records.Groups, records.GroupsNotRead = groups.byTopic[loss.Topic], groups.notRead
+	}
+
+	return loss.Findings(records)
+}
+
+// Records returns the first and last offsets of a topic. One that does not exist has no records.
+func (r *Run) Records(ctx context.Context, topic string) risk.Records {
+	found := r.offsets().All(ctx, topic)
+	if errors.Is(found.Err, kafkaapi.ErrUnknownTopic) && len(found.Partitions) == 0 {
+		return risk.Records{}
+	}
+
+	records := risk.Records{Internal: found.Internal, NotRead: notRead(found.Err)}
+	for _, p := range found.Partitions {
+		records.Partitions = append(records.Partitions, risk.Partition{
+			ID:       p.Partition,
+			Replicas: p.Replicas,
+			Offline:  p.Leader < 0,
+			Start:    found.First[p.Partition],
+			End:      found.End[p.Partition],
+			Kept:     -1,
+			Bytes:    -1,
+		})
+	}
+	return records
+}
+
+func (r *Run) addKept(ctx context.Context, topic string, maxAge int64, records *risk.Records) {
+	kept := r.offsets().NewerThan(ctx, topic, maxAge)
+	records.NotRead = notRead(kept.Err)
+	for i, p := range records.Partitions {
+		records.Partitions[i].Kept = kept.First[p.ID]
+	}
+}
+
+func (r *Run) addSizes(ctx context.Context, loss risk.Loss, records *risk.Records) {
+	sizes, err := r.PartitionSizes(ctx)
+	for i, p := range records.Partitions {
+		if size, known := sizes[loss.Topic][p.ID]; known {
+			records.Partitions[i].Bytes = size
+		} else if loss.NeedsSizes() {
+			records.NotRead = notRead(err)
+		}
+	}
+}
+
+// notRead returns why a fact is missing and what to do, empty without an error.
+func notRead(err error) string {
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, kafkaapi.ErrNoLeader):
+		return Explain(err, "Start the brokers that are down, and plan again.")
+	case errors.Is(err, kafkaapi.ErrUnsupported):
+		return Explain(err, "Check it with the tools of your platform.")
+	default:
+		return Explain(err, "")
+	}
+}
+
+// fact reads a value once in a plan. A failure is part of the value, so that a thousand topics do not wait for
+// the same timeout one after the other.
+func fact[T any](r *Run, key string, read func() T) T {
+	value, _ := CallOnce(r, key, func() (T, error) { return read(), nil })
+	return value
+}
+
+func (r *Run) offsets() *kafkaapi.OffsetReader { return fact(r, "offsets", r.Kafka.NewOffsetReader) }
+
+// PartitionSizes returns the bytes of the largest replica by topic and partition. With an error, it returns those
+// of the brokers that answered.
+func (r *Run) PartitionSizes(ctx context.Context) (map[string]map[int32]int64, error) {
+	type result struct {
+		sizes map[string]map[int32]int64
+		err   error
+	}
+
+	found := fact(r, "sizes of partitions", func() result {
+		cluster, err := r.Kafka.Cluster(ctx)
+		brokers := r.Kafka.DescribeAllReplicas(ctx, cluster.BrokerIDs())
+		for _, broker := range brokers {
+			if broker.Err != nil {
+				err = fmt.Errorf("sizes of partitions: %w", broker.Err)
+			}
+		}
+
+		var sizes map[string]map[int32]int64
+		for at, size := range kafkaapi.SizesOf(brokers) {
+			sizes = kafkaapi.SetPartition(sizes, at.Topic, at.Partition, max(size, sizes[at.Topic][at.Partition]))
+		}
+		return result{sizes, err}
+	})
+	return found.sizes, found.err
+}
+
+// groupIndex has the consumer groups of the cluster, and why some may be missing.
+type groupIndex struct {
+	byTopic map[string][]risk.Group
+	notRead string
+}
+
+func (r *Run) groups(ctx context.Context) groupIndex {
+	return fact(r, "consumer groups", func() groupIndex {
+		groups, err := r.Kafka.ConsumerGroups(ctx)
+
+		index := groupIndex{byTopic: map[string][]risk.Group{}, notRead: notRead(err)}
+		if denied, ok := errors.AsType[*kafkaapi.Error](err); ok && denied.Permission != "" {
+			index.notRead = fmt.Sprintf("the principal lacks %s, so brokers may hide groups. "+
+				`It needs both DESCRIBE on Cluster and DESCRIBE on Group "*".`, denied.Permission)
+		}
+
+		for _, g := range groups {
+			for topic, committed := range g.Committed {
+				index.byTopic[topic] = append(index.byTopic[topic], risk.Group{Name: g.Name, Members: g.Members, Committed: committed})
+			}
+		}
+		return index
+	})
+}

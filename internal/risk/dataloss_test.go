@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// retentionChange returns a change of a topic that has Kafka's defaults and its own values.
+func retentionChange(own, set Values) ConfigChange {
+	was := Values{
+		cleanupPolicy: "delete", retentionMs: "604800000", retentionBytes: "-1", minCompactionLag: "0",
+		maxCompactionLag: "9223372036854775807", tombstoneRetention: "86400000", uncleanElection: "false",
+	}
+	maps.Copy(was, own)
+	will := maps.Clone(was)
+	maps.Copy(will, set)
+	return ConfigChange{Was: was, Will: will}
+}
+
+func TestUnreadRecordsMessage(t *testing.T) {
+	got := LossByConfigs("orders", retentionChange(nil, Values{retentionMs: "86400000"})).Findings(Records{
+		Partitions: []Partition{{Start: 100, Kept: 1_204_411, End: 2_408_722, Bytes: 6_871_947_674}},
+		Groups: []Group{
+			{Name: "audit", Committed: map[int32]int64{0: 1_204_411}},
+			{Name: "billing", Members: 2, Committed: map[int32]int64{0: 1_156_201}},
+		},
+	})
+
+	want := Harm(UnreadDataLoss, "orders", `Unread records of topic "orders" will be deleted`,
+		"retention.ms: 7 days -> 1 day. Kafka deletes up to 1,204,311 records (about 3.2 GiB).\n"+
+			`Group "billing" (2 members) has not read 48,210 of them.`)
+	if !slices.Equal(got, []Finding{want}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestFiveWorstGroupsAreNamed(t *testing.T) {
+	records := Records{Partitions: []Partition{{Start: 10, End: 20}, {ID: 1, End: 100}}}
+	for i := range int64(7) {
+		records.Groups = append(records.Groups, Group{Name: fmt.Sprint("g", i), Members: -1, Committed: map[int32]int64{0: 20 - 2*i}})
+	}
+
+	lines := records.unreadLines()
+	if len(lines) != 6 || lines[0] != `Group "g5" has not read 110 of them.` || !strings.Contains(lines[5], "2 more groups") {
+		t.Errorf("got %q", lines)
+	}
+}
+
+func TestRecordsThatEachRuleReaches(t *testing.T) {
+	compacted := Values{cleanupPolicy: "compact", minCompactionLag: "5000"}
+	tiered := Values{remoteStorage: "true"}
+	records := Records{Partitions: []Partition{{Kept: 3, End: 10, Bytes: 1000}, {ID: 1, Kept: -1, End: 2, Bytes: 200}}}
+
+	for name, c := range map[string]struct {
+		own, set Values
+		// says is empty if there is no finding.
+		says string
+	}{
+		"age":                     {nil, Values{retentionMs: "1"}, "deletes up to 5 records"},
+		"size":                    {nil, Values{retentionBytes: "200"}, "among up to 10 records"},
+		"age, and a large size":   {nil, Values{retentionMs: "1", retentionBytes: "1000"}, "deletes up to 5 records"},
+		"size in tiered storage":  {tiered, Values{retentionBytes: "5000"}, "among up to 12 records"},
+		"local retention":         {tiered, Values{"local.retention.ms": "1"}, ""},
+		"tiered storage ends":     {tiered, Values{remoteStorage: "false", deletesRemote: "True"}, "among up to 12 records"},
+		"deletion begins":         {compacted, Values{cleanupPolicy: "delete"}, "deletes up to 5 records"},
+		"deletion without limits": {compacted, Values{cleanupPolicy: "delete", retentionMs: "-1"}, "no record now"},
+		"no cleanup":              {nil, Values{cleanupPolicy: "", retentionMs: "1"}, ""},
+		"minimum lag":             {compacted, Values{minCompactionLag: "1000"}, "among up to 5 records"},
+		"maximum lag":             {compacted, Values{maxCompactionLag: "9000"}, "no record now"},
+		"tombstones":              {compacted, Values{tombstoneRetention: "1000"}, "among up to 5 records"},
+		"no compaction":           {nil, Values{tombstoneRetention: "1000"}, ""},
+		"unclean election":        {nil, Values{uncleanElection: "true"}, "no record now"},
+	} {
+		got := LossByConfigs("orders", retentionChange(c.own, c.set)).Findings(records)
+		if (len(got) == 0) != (c.says == "") || !strings.Contains(fmt.Sprint(got), c.says) {
+			t.Errorf("%s: got %v, want %q", name, got, c.says)
+		}
+	}
+}
+
+func TestUncleanElectionOfAnOfflinePartition(t *testing.T) {
+	loss := LossByConfigs("orders", retentionChange(nil, Values{uncleanElection: "true"}))
+	got := loss.Findings(Records{Partitions: []Partition{{Offline: true}}, NotRead: "no leader"})
+	if len(got) != 1 || !strings.Contains(got[0].Summary, "will be deleted") {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestDefaultOfABrokerReachesOnlyItsReplicas(t *testing.T) {
+	defaults := Defaults{2: {
+		OfBroker: true,
+		Was:      Values{"log.cleanup.policy": "compact", "log.retention.ms": "-1"},
+		Will:     Values{"log.cleanup.policy": "compact", "log.retention.ms": "1"},
+	}}
+	records := Records{Partitions: []Partition{{Replicas: []int32{1}, Kept: 4, End: 9}, {Replicas: []int32{1, 2}, Kept: 3, End: 9}}}
+
+	got := defaults.LossOf("orders", Values{cleanupPolicy: "delete"}).Findings(records)
+	if !strings.Contains(fmt.Sprint(got), "(broker 2). Kafka deletes up to 3 records") {
+		t.Fatalf("got %v", got)
+	}
+	if all := defaults.Findings("broker 2", slices.Repeat(got, 7)); len(all) != 7 || all[5].Summary == got[0].Summary {
+		t.Errorf("got %v", all)
+	}
+}
+
+func TestPolicy(t *testing.T) {
+	for _, c := range []struct {
+		failOn Name
+		accept string
+		found  Name
+		fails  bool
+	}{
+		{DataLoss, "", UnreadDataLoss, true},
+		{UnreadDataLoss, "", DataLoss, false},
+		{DataLoss, "data_loss:orders", UnreadDataLoss, true},
+		{DataLoss, "unread_data_loss:orders", DataLoss, false},
+		{Outage, "*:ord*", Outage, false},
+		{Outage, "outage:order", Outage, true},
+		{Outage, "", "", false},
+	} {
+		policy := Policy{FailOn: []Name{c.failOn}, Accept: []string{c.accept}}
+		if got := policy.Fails(Finding{Risk: c.found, Object: "orders"}); got != c.fails {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}

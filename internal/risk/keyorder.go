@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+)
+
+// NewPartitions judges partitions that are added to a topic with this cleanup policy. Producers take the hash of
+// a key modulo the number of partitions, and Kafka moves no record.
+func NewPartitions(topic string, added, total int, policy string, records Records) Finding {
+	text := fmt.Sprintf("Apply adds %s, so the topic has %d. Records with the same key may then go to a different partition.",
+		Count(int64(added), "partition"), total)
+	if configset.ListContains(policy, "compact") {
+		text += " The topic is compacted: old values of a key stay in the old partition, " +
+			"and Kafka Streams and Kafka Connect may reject the topic."
+	}
+
+	switch {
+	case records.NotRead != "":
+		return NotChecked(KeyOrder, topic, fmt.Sprintf("whether topic %q has records", topic), records.NotRead+"\n\n"+text)
+	case records.Count() == 0:
+		return Note(fmt.Sprintf("Topic %q has no records. %s", topic, text))
+	default:
+		return Harm(KeyOrder, topic, fmt.Sprintf("Keys of topic %q will change their partition", topic),
+			fmt.Sprintf("%s The topic has up to %s, and consumers may read newer records of a key before these.",
+				text, Count(records.Count(), "record")))
+	}
+}
+
+// UnknownPartitions judges a topic whose number of partitions is not known until the apply.
+func UnknownPartitions(topic string, records Records) []Finding {
+	if records.NotRead == "" && records.Count() == 0 {
+		return nil
+	}
+	return []Finding{NotChecked(KeyOrder, topic, fmt.Sprintf("whether topic %q gets more partitions", topic),
+		"their number is not known until the apply. Set partitions to a value that is known at plan.")}
+}
