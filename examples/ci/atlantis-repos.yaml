@@ -13,6 +13,9 @@ workflows:
         - env:
             name: KAFKA_SASL_PASSWORD
             command: printenv KAFKA_PLAN_PASSWORD
+        - env:
+            name: KAFKA_FAIL_ON_RISKS
+            value: data_loss,outage,lockout,key_order
         - init
         - plan
     apply:

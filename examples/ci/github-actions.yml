@@ -20,6 +20,7 @@ jobs:
     env:
       KAFKA_SASL_USERNAME: terraform-plan
       KAFKA_SASL_PASSWORD: ${{ secrets.KAFKA_PLAN_PASSWORD }}
+      KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
     steps:
       - uses: actions/checkout@v4
       - uses: hashicorp/setup-terraform@v3

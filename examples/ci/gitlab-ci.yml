@@ -13,6 +13,7 @@ plan:
   variables:
     KAFKA_SASL_USERNAME: terraform-plan
     KAFKA_SASL_PASSWORD: $KAFKA_PLAN_PASSWORD
+    KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
   script:
     - terraform init -input=false
     - terraform plan -input=false -out=kafka.tfplan
