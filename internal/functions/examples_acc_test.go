@@ -23,6 +23,7 @@ func TestAccFunctions_examples(t *testing.T) {
 		create().Metadata(t.Context(), function.MetadataRequest{}, &metadata)
 		t.Run(metadata.Name, func(t *testing.T) {
 			w := cli.New(t)
+			w.FailOnRisks()
 			example, err := os.ReadFile(filepath.Join("../../examples/functions", metadata.Name, "function.tf"))
 			if err != nil {
 				t.Fatal(err)

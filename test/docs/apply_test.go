@@ -44,6 +44,7 @@ func TestAccBlocks_apply(t *testing.T) {
 		t.Run(group, func(t *testing.T) {
 			all := groups[group]
 			w := cli.New(t)
+			w.FailOnRisks()
 			w.Write("provider.tf", cli.ProviderBlock(own.Cluster(t).BootstrapServers()))
 			var imports []importBlock
 			for _, b := range all {

@@ -53,6 +53,7 @@ func consume(ctx context.Context, t *testing.T, user, topic, group string) error
 func examples(t testing.TB) *cli.Workspace {
 	t.Helper()
 	w := cli.New(t)
+	w.FailOnRisks()
 	if err := os.CopyFS(w.Path("."), os.DirFS("../../examples")); err != nil {
 		t.Fatal(err)
 	}

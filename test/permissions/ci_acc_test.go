@@ -19,6 +19,7 @@ func TestAccSavedPlanOfAnotherUser(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := cli.New(t)
+	w.FailOnRisks()
 	w.Setenv("KAFKA_BOOTSTRAP_SERVERS", strings.Join(servers, ","))
 	w.Setenv("KAFKA_SASL_MECHANISM", "PLAIN")
 	as := func(heading string) {

@@ -47,6 +47,7 @@ output "created" {
 func TestAccDataSources_examples(t *testing.T) {
 	cluster := testbed.Own(t, testbed.Options{Brokers: 1, Authorizer: true})
 	w := cli.New(t)
+	w.FailOnRisks()
 	w.Write("provider.tf", cli.ProviderBlock(cluster.BootstrapServers()))
 	w.Write("main.tf", withExamples)
 	w.Run("apply", "-auto-approve").Succeeds()

@@ -21,6 +21,7 @@ func TestAccUserScramCredential_examples(t *testing.T) {
 	const password, other = "canary-of-billing", "canary-of-web"
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	w := cli.New(t)
+	w.FailOnRisks()
 	w.Write("provider.tf", cli.ProviderBlock(h.Requests.BootstrapServers()))
 	example := func(name string, edit ...string) {
 		text, err := os.ReadFile("../../../examples/resources/kafka_user_scram_credential/" + name)

@@ -14,6 +14,7 @@ import (
 
 func TestAccTopic_examples(t *testing.T) {
 	w, cluster := cli.New(t), testbed.Shared(t)
+	w.FailOnRisks()
 	w.Write("provider.tf", cli.ProviderBlock(cluster.BootstrapServers()))
 	t.Cleanup(func() { // the cluster may serve more than one run
 		_, _ = cluster.Admin(t).DeleteTopics(context.Background(), "orders", "billing.invoices", "web.clicks")

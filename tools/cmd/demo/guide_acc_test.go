@@ -105,6 +105,7 @@ func exampleText(t *testing.T, name string) string {
 func exampleWorkspace(t *testing.T) *acctest.Workspace {
 	t.Helper()
 	w := acctest.New(t)
+	w.FailOnRisks()
 	w.Write("provider.tf", acctest.ProviderBlock(testbed.Shared(t).BootstrapServers()))
 	return w
 }
