@@ -11,8 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/terraformcli"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // course is one combination of subject, size, latency and parallelism.
@@ -21,13 +22,13 @@ type course struct {
 	size, parallelism int
 	latency           time.Duration
 	servers           []string
-	// commands are the names of the steps to measure. The default is all steps.
-	commands []string
-	dir      string
+	series            series
+	dir               string
 }
 
 // figure has the medians of one command for each provider.
 type figure struct {
+	Series      string        `json:"series,omitempty"`
 	Subject     string        `json:"subject"`
 	Topics      int           `json:"topics"`
 	Latency     time.Duration `json:"latency_ns"`
@@ -35,14 +36,11 @@ type figure struct {
 	Command     string        `json:"command"`
 	Runs        int           `json:"runs"`
 	Ours        sample        `json:"ours"`
-	// Floor is a provider that does nothing, and Quiet is the same without the log of the plugin
-	// framework, which this provider also turns off. The ratios compare this provider with them.
-	Floor      sample  `json:"floor"`
-	Ratio      float64 `json:"ratio"`
-	Quiet      sample  `json:"quiet_floor"`
-	QuietRatio float64 `json:"quiet_ratio"`
+	// Floor is a provider that does nothing.
+	Floor sample  `json:"floor,omitzero"`
+	Ratio float64 `json:"ratio,omitempty"`
 	// Traffic comes from an additional pass.
-	Traffic traffic `json:"traffic"`
+	Traffic traffic `json:"traffic,omitzero"`
 }
 
 // step is one command of the course.
@@ -51,10 +49,22 @@ type step struct {
 	args []string
 	// unchanged makes changes in the plan an error.
 	unchanged bool
+	// shows is a text that the output must have.
+	shows string
 }
 
-// creation is the step that all other steps need.
-const creation = "apply, all created"
+// Names of steps. All others need the creation.
+const (
+	creation      = "apply, all created"
+	planUnchanged = "plan, unchanged"
+	planChanged   = "plan, all changed"
+	planLower     = "plan, lower retention"
+	applyChanged  = "apply, all changed"
+	destruction   = "destroy"
+)
+
+// sixDaysLess is the edition that lowers the retention of seven days to one.
+const sixDaysLess = "-518400000"
 
 const configuration = `
 terraform {
@@ -70,7 +80,7 @@ provider "kafka" {
 %s
 `
 
-func (c course) steps() []step {
+func (c course) allSteps() []step {
 	common := []string{"-no-color", "-input=false", fmt.Sprintf("-parallelism=%d", c.parallelism), fmt.Sprintf("-var=size=%d", c.size)}
 	apply := func(value string) []string {
 		return slices.Concat([]string{"apply", "-auto-approve"}, common, []string{"-var=edition=" + value})
@@ -78,84 +88,121 @@ func (c course) steps() []step {
 	plan := func(value string) []string {
 		return slices.Concat([]string{"plan"}, common, []string{"-var=edition=" + value})
 	}
-	all := []step{
-		{creation, apply("0"), false},
-		{"plan, unchanged", plan("0"), true},
-		{"apply, unchanged", apply("0"), true},
-		{"plan, all changed", plan("1"), false},
-		{"apply, all changed", apply("1"), false},
-		{"destroy", slices.Concat([]string{"destroy", "-auto-approve"}, common, []string{"-var=edition=1"}), false},
+	return []step{
+		{name: creation, args: apply("0")},
+		{name: planUnchanged, args: plan("0"), unchanged: true},
+		{name: "apply, unchanged", args: apply("0"), unchanged: true},
+		{name: planChanged, args: plan("1")},
+		{name: planLower, args: plan(sixDaysLess), shows: `Group "` + groupPrefix},
+		{name: applyChanged, args: apply("1")},
+		{name: destruction, args: slices.Concat([]string{"destroy", "-auto-approve"}, common, []string{"-var=edition=1"})},
 	}
-	// Without a seeded state, the resources must be created first.
-	return slices.DeleteFunc(all, func(s step) bool { return !c.measures(s) && (s.name != creation || c.seeded()) })
+}
+
+// steps returns the steps to run. Without a seeded state, the resources must be created first.
+func (c course) steps() []step {
+	return slices.DeleteFunc(c.allSteps(), func(s step) bool { return !c.measures(s) && (s.name != creation || c.seeded()) })
 }
 
 func (c course) measures(s step) bool {
-	return len(c.commands) == 0 || slices.Contains(c.commands, s.name)
+	if s.name == planLower && c.subject.groups == 0 {
+		return false
+	}
+	return len(c.series.commands) == 0 || slices.Contains(c.series.commands, s.name)
 }
 
-// measure runs the steps with each provider in turn, so that all have the same conditions.
-func (c course) measure(ctx context.Context, faults *testbed.Faults, ours, floor string, runs int) ([]figure, error) {
-	fmt.Fprintf(os.Stderr, "%s, %d topics, %s, -parallelism=%d\n", c.subject.name, c.size, c.latency, c.parallelism)
-	if err := faults.Latency(c.latency); err != nil { //nolint:contextcheck // sets an option of the proxy
-		return nil, err
-	}
-	steps := c.steps()
-	var ofFloor, ofQuiet, ofOurs [][]sample
-	for range runs {
-		for _, provider := range []struct {
-			binary, environment string
-			samples             *[][]sample
-		}{{floor, "FLOOR=", &ofFloor}, {floor, "FLOOR=quiet", &ofQuiet}, {ours, "FLOOR=", &ofOurs}} {
-			taken, err := c.walk(ctx, provider.binary, steps, provider.environment)
+// measure runs the steps with each provider in turn, so that both have the same conditions.
+func (c course) measure(ctx context.Context, ours, floor string) ([]figure, error) {
+	var ofFloor, ofOurs [][]sample
+	for range c.series.runs {
+		if c.subject.hasFloor() && !medianIsKnown(ofFloor, c.series.runs) {
+			taken, err := walk(ctx, c, floor, timed)
 			if err != nil {
 				return nil, err
 			}
-			*provider.samples = append(*provider.samples, taken)
+			ofFloor = append(ofFloor, taken)
 		}
+
+		taken, err := walk(ctx, c, ours, timed)
+		if err != nil {
+			return nil, err
+		}
+		ofOurs = append(ofOurs, taken)
 	}
-	exchanged, err := c.count(ctx, ours, steps)
-	if err != nil {
-		return nil, err
+
+	if c.series.uncounted {
+		return c.figures(ofOurs, ofFloor, nil), nil
 	}
-	var figures []figure
-	for i, s := range steps {
+	exchanged, err := walk(ctx, c, ours, counted)
+	return c.figures(ofOurs, ofFloor, exchanged), err
+}
+
+// medianIsKnown reports whether two of three runs agree within 5% in each step. The median of three lies between them.
+func medianIsKnown(taken [][]sample, runs int) bool {
+	return runs == 3 && len(taken) == 2 && slices.EqualFunc(taken[0], taken[1], func(a, b sample) bool {
+		return max(a.Seconds, b.Seconds) <= 1.05*min(a.Seconds, b.Seconds)
+	})
+}
+
+func (c course) figures(ofOurs, ofFloor [][]sample, exchanged []traffic) (figures []figure) {
+	for i, s := range c.steps() {
 		if !c.measures(s) {
 			continue
 		}
+
 		f := figure{
-			Subject: c.subject.name, Topics: c.size, Latency: c.latency, Parallelism: c.parallelism, Command: s.name, Runs: runs,
-			Ours: median(ofOurs, i), Floor: median(ofFloor, i), Quiet: median(ofQuiet, i), Traffic: exchanged[i],
+			Series: c.series.name, Subject: c.subject.name, Topics: c.size, Latency: c.latency, Parallelism: c.parallelism,
+			Command: s.name, Runs: len(ofOurs), Ours: median(ofOurs, i),
 		}
-		f.Ratio, f.QuietRatio = f.Ours.Seconds/f.Floor.Seconds, f.Ours.Seconds/f.Quiet.Seconds
-		fmt.Fprintf(os.Stderr, "  %-20s floor %.2f s, quiet floor %.2f s, ours %.2f s: %.2f, %.2f\n",
-			f.Command, f.Floor.Seconds, f.Quiet.Seconds, f.Ours.Seconds, f.Ratio, f.QuietRatio)
+		if ofFloor != nil {
+			f.Floor = median(ofFloor, i)
+			f.Ratio = f.Ours.Seconds / f.Floor.Seconds
+		}
+		if exchanged != nil {
+			f.Traffic = exchanged[i]
+		}
 		figures = append(figures, f)
 	}
-	return figures, nil
+	return figures
 }
 
-// walk runs the steps in a new workspace with one provider.
-func (c course) walk(ctx context.Context, binary string, steps []step, environment ...string) ([]sample, error) {
+// walk runs the steps of a course in a new workspace with one provider.
+func walk[Result any](
+	ctx context.Context, c course, binary string, run func(context.Context, string, step) (Result, error),
+) ([]Result, error) {
 	workspace, err := c.workspace(binary)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(workspace) }()
+
 	if c.seeded() {
-		if err := c.seed(ctx, workspace, environment...); err != nil {
+		if err := c.seed(ctx, workspace); err != nil {
 			return nil, err
 		}
 	}
-	taken := make([]sample, 0, len(steps))
-	for _, s := range steps {
-		one, err := terraform(ctx, workspace, s, environment...)
+
+	var results []Result
+	for _, s := range c.steps() {
+		one, err := run(ctx, workspace, s)
 		if err != nil {
 			return nil, fmt.Errorf("%s with %s: %w", s.name, filepath.Base(filepath.Dir(binary)), err)
 		}
-		taken = append(taken, one)
+		results = append(results, one)
 	}
-	return taken, deleteTopics(ctx, c.servers)
+	return results, c.cleanUp(ctx)
+}
+
+func (c course) cleanUp(ctx context.Context) error {
+	if c.subject.cleanUp == nil {
+		return nil
+	}
+	client, err := connect(c.servers)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return c.subject.cleanUp(ctx, kadm.NewClient(client))
 }
 
 func (c course) workspace(binary string) (string, error) {
@@ -179,7 +226,7 @@ func (c course) workspace(binary string) (string, error) {
 	return dir, nil
 }
 
-// median returns the sample with the median time.
+// median returns the sample with the median time. Of two in the middle, it takes the faster one.
 func median(runs [][]sample, step int) sample {
 	all := make([]sample, 0, len(runs))
 	for _, run := range runs {
@@ -194,5 +241,5 @@ func median(runs [][]sample, step int) sample {
 		}
 		return 0
 	})
-	return all[len(all)/2]
+	return all[(len(all)-1)/2]
 }

@@ -3,56 +3,58 @@
 package main
 
 import (
-	"encoding/json"
-	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
-// The guide shows measured numbers with the date and the Terraform version of the measurement.
 func TestGuideShowsMeasuredNumbers(t *testing.T) {
-	raw, err := os.ReadFile("figures.json")
+	measured, err := readReport("figures.json")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var measured struct {
-		Date      string   `json:"date"`
-		Terraform string   `json:"terraform"`
-		Figures   []figure `json:"figures"`
-	}
-	if err := json.Unmarshal(raw, &measured); err != nil {
-		t.Fatal(err)
-	}
-	guide, err := os.ReadFile("../../../templates/guides/manage-many-topics.md")
+	guide, err := os.ReadFile("../../../templates/guides/performance.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(string(guide), measured.Date) || !strings.Contains(string(guide), measured.Terraform) {
-		t.Errorf("The guide does not say that it was measured on %s with %s", measured.Date, measured.Terraform)
+
+	if measured.fill(string(guide)) != string(guide) {
+		t.Error("The tables of the guide differ from figures.json. Run make bench.")
 	}
-	rows := map[string]bool{}
-	for _, f := range measured.Figures {
-		if f.Subject == topicsByCount && f.Latency == 20*time.Millisecond && f.Parallelism == 10 {
-			rows[guideRow(f)] = true
+	for _, name := range namesOf(full()) {
+		if !slices.ContainsFunc(measured.Figures, func(f figure) bool { return f.Series == name }) {
+			t.Errorf("A series is missing. Run make bench ONLY=%s", name)
 		}
-	}
-	shown := 0
-	for line := range strings.Lines(string(guide)) {
-		line = strings.TrimSpace(line)
-		if !strings.HasPrefix(line, "| ") || strings.HasPrefix(line, "| topics") {
-			continue
-		}
-		if shown++; !rows[line] {
-			t.Errorf("Not measured: %s", line)
-		}
-	}
-	if shown < 4 {
-		t.Errorf("The guide shows %d rows of numbers", shown)
 	}
 }
 
-func guideRow(f figure) string {
-	return fmt.Sprintf("| %d | %s | %.1f s | %.1f s |", f.Topics, f.Command, f.Quiet.Seconds, f.Ours.Seconds)
+func TestRepeatedSeriesKeepsTheOthers(t *testing.T) {
+	numbers, page := filepath.Join(t.TempDir(), "figures.json"), filepath.Join(t.TempDir(), "page.md")
+	if err := os.WriteFile(page, []byte("Before\n<!-- bench: resources -->\nstale\n<!-- end -->\nAfter\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	for i, name := range []string{"topics", "acls", "topics"} {
+		o, err := parse([]string{"-preset", "full", "-only", name, "-json", numbers, "-markdown", page})
+		if err != nil || len(o.series) != 1 {
+			t.Fatalf("%d series, %v", len(o.series), err)
+		}
+		r, err := o.newReport()
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.set(figure{Series: name, Subject: name, Ours: sample{Seconds: float64(i + 1)}})
+		if err := o.save(r); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	text, err := os.ReadFile(page)
+	for part, want := range map[string]bool{"Before": true, "After": true, "2.0 s": true, "3.0 s": true, "1.0 s": false, "stale": false} {
+		if err != nil || strings.Contains(string(text), part) != want {
+			t.Errorf("Want %t for %q in:\n%s%v", want, part, text, err)
+		}
+	}
 }

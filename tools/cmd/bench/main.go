@@ -4,7 +4,7 @@
 // with and without network latency. Both are measured on the same machine at the same time, so that
 // their ratio is meaningful.
 //
-//	bench -preset full|quick [-runs n] [-json file] [-markdown file]
+//	bench -preset full|quick [-only topics,acls] [-runs n] [-json file] [-markdown file]
 //	bench [-subjects "topic configs;broker configs"] [-sizes 100,1000] [-latencies 0ms,20ms] [-parallelism 10,50] [-runs 3]
 //	      [-commands "plan, unchanged"] [-json file] [-markdown file]
 package main
@@ -12,6 +12,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -25,10 +26,17 @@ import (
 type options struct {
 	series         []series
 	json, markdown string
+	// keep: the figures of other series in the JSON file stay.
+	keep bool
 }
 
 // series is a set of measurements in all combinations. Without commands, all commands are measured.
 type series struct {
+	// name selects the series of a preset with -only.
+	name string
+	// uncounted leaves out the pass that counts requests.
+	uncounted bool
+
 	subjects, commands []string
 	sizes, parallelism []int
 	latencies          []time.Duration
@@ -54,7 +62,8 @@ func measureAll() error {
 
 func parse(args []string) (o options, err error) {
 	set := flag.NewFlagSet("bench", flag.ContinueOnError)
-	preset := set.String("preset", "", "preset to measure: full or quick. It ignores all other flags except -runs, -json and -markdown")
+	preset := set.String("preset", "", "preset to measure: full or quick. It ignores all other flags except -only, -runs, -json and -markdown")
+	only := set.String("only", "", "series of the preset to repeat, separated by commas. The others stay in the -json file")
 	subjects := set.String("subjects", topicsByCount, "kinds of resources, separated by semicolons: "+strings.Join(subjectNames(), "; "))
 	commands := set.String("commands", "", "commands to measure, separated by semicolons, such as \"plan, unchanged\"")
 	sizes := set.String("sizes", "100,1000", "numbers of topics")
@@ -62,19 +71,22 @@ func parse(args []string) (o options, err error) {
 	latencies := set.String("latencies", "0ms,20ms", "network latency to add to each response")
 	runs := set.Int("runs", 0, "number of measurements of each command, of which the median is used (default 3, or the number in the preset)")
 	set.StringVar(&o.json, "json", "", "file for the numbers")
-	set.StringVar(&o.markdown, "markdown", "", "file for the table")
+	set.StringVar(&o.markdown, "markdown", "", "file for the tables. If it has their markers, its other text stays")
 	if err = set.Parse(args); err != nil {
 		return o, err
 	}
 	if *preset != "" {
-		if o.series = presets[*preset]; o.series == nil {
-			err = fmt.Errorf("-preset %s: there are full and quick", *preset)
-		}
+		o.keep = *only != ""
+		o.series, err = presetSeries(*preset, *only)
 		for i := range o.series {
 			o.series[i].runs = cmp.Or(*runs, o.series[i].runs)
 		}
 		return o, err
 	}
+	if *only != "" {
+		return o, errors.New("-only needs -preset")
+	}
+
 	s := series{subjects: strings.Split(*subjects, ";"), runs: cmp.Or(*runs, 3)}
 	if *commands != "" {
 		s.commands = strings.Split(*commands, ";")
@@ -105,7 +117,7 @@ func (s series) check() error {
 		return fmt.Errorf("-runs %d: at least one", s.runs)
 	}
 	for _, name := range s.commands {
-		if !slices.ContainsFunc(course{}.steps(), func(known step) bool { return known.name == name }) {
+		if !slices.ContainsFunc(course{}.allSteps(), func(known step) bool { return known.name == name }) {
 			return fmt.Errorf("there is no command %q", name)
 		}
 	}

@@ -3,67 +3,96 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"os"
 	"os/exec"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
+// report is the content of the JSON file.
+type report struct {
+	Date      string   `json:"date"`
+	Machine   string   `json:"machine"`
+	Terraform string   `json:"terraform"`
+	Kafka     string   `json:"kafka"`
+	Figures   []figure `json:"figures"`
+}
+
+func readReport(file string) (r report, err error) {
+	raw, err := os.ReadFile(file)
+	if err == nil {
+		err = json.Unmarshal(raw, &r)
+	}
+	return r, err
+}
+
+// newReport returns the report of this run, with the figures to keep.
+func (o options) newReport() (report, error) {
+	r := report{Date: time.Now().Format(time.DateOnly), Machine: machine(), Terraform: version(), Kafka: testbed.DefaultVersion}
+	if !o.keep || o.json == "" {
+		return r, nil
+	}
+
+	earlier, err := readReport(o.json)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return r, fmt.Errorf("read %s: %w", o.json, err)
+	}
+	if len(earlier.Figures) > 0 && (earlier.Machine != r.Machine || earlier.Terraform != r.Terraform || earlier.Kafka != r.Kafka) {
+		return r, fmt.Errorf("%s is from another machine, CLI or Kafka version: run without -only", o.json)
+	}
+	r.Figures = earlier.Figures
+	return r, nil
+}
+
+// set adds a figure, or replaces an earlier one of the same work.
+func (r *report) set(f figure) {
+	i := slices.IndexFunc(r.Figures, func(old figure) bool { return old.work() == f.work() && old.Command == f.Command })
+	if i < 0 {
+		r.Figures = append(r.Figures, f)
+	} else {
+		r.Figures[i] = f
+	}
+}
+
 // save writes the requested files.
-func (o options) save(figures []figure) error {
-	if o.markdown != "" {
-		var text bytes.Buffer
-		if err := table(&text, figures); err != nil {
+func (o options) save(r report) error {
+	if o.json != "" {
+		raw, err := json.MarshalIndent(r, "", "  ")
+		if err != nil {
 			return err
 		}
-		if err := os.WriteFile(o.markdown, text.Bytes(), 0o600); err != nil {
+		if err := os.WriteFile(o.json, append(raw, '\n'), 0o600); err != nil {
 			return err
 		}
 	}
-	if o.json == "" {
+	if o.markdown == "" {
 		return nil
 	}
-	raw, err := json.MarshalIndent(map[string]any{"date": today(), "machine": machine(), "terraform": version(), "figures": figures}, "", "  ")
-	if err != nil {
+
+	page, err := os.ReadFile(o.markdown)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	return os.WriteFile(o.json, append(raw, '\n'), 0o600)
+	return os.WriteFile(o.markdown, []byte(r.fill(string(page))), 0o600)
 }
 
-func table(w io.Writer, figures []figure) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "Measured on %s, %s, %s; medians of the runs. The floor does nothing; the quiet floor does nothing and leaves out the framework's log, as ours does.\n\n",
-		today(), machine(), version())
-	b.WriteString("| resources | topics | network | -parallelism | command | runs | floor s | quiet floor s | ours s | ours / floor | ours / quiet floor | CPU, ours / floor | CPU, ours / quiet floor | provider CPU s | provider MiB | requests | kB |\n")
-	b.WriteString("|---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|\n")
-	for _, f := range figures {
-		fmt.Fprintf(&b, "| %s | %d | %s | %d | %s | %d | %.2f | %.2f | %.2f | %.2f | %.2f | %.2f | %.2f | %.1f | %.0f | %s | %d |\n", f.Subject, f.Topics, f.Latency, f.Parallelism, f.Command, f.Runs,
-			f.Floor.Seconds, f.Quiet.Seconds, f.Ours.Seconds, f.Ratio, f.QuietRatio, f.Ours.CPUSeconds/f.Floor.CPUSeconds, f.Ours.CPUSeconds/f.Quiet.CPUSeconds,
-			f.Ours.Provider.CPUSeconds, f.Ours.Provider.MiB, requests(f.Traffic.Requests), f.Traffic.Bytes/1000)
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-func requests(counts map[string]int) string {
-	parts := make([]string, 0, len(counts))
-	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		parts = append(parts, fmt.Sprintf("%s %d", name, counts[name]))
-	}
-	return strings.Join(parts, ", ")
-}
-
-func today() string { return time.Now().Format(time.DateOnly) }
+var processorName = regexp.MustCompile(`model name\s*: (.+)`)
 
 func machine() string {
-	return fmt.Sprintf("%d cores, %s/%s, %s", runtime.NumCPU(), runtime.GOOS, runtime.GOARCH, runtime.Version())
+	text := fmt.Sprintf("%d cores, %s/%s", runtime.NumCPU(), runtime.GOOS, runtime.GOARCH)
+	info, _ := os.ReadFile("/proc/cpuinfo") // only Linux has it
+	if found := processorName.FindSubmatch(info); found != nil {
+		text = string(found[1]) + ", " + text
+	}
+	return text
 }
 
 // version returns the first line of terraform version.

@@ -6,186 +6,155 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
-	"strings"
-	"time"
-
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// run measures all combinations and writes the report.
+// run measures all combinations. It saves the report after each one, so that an interrupt loses little.
 func run(ctx context.Context, o options) error {
-	dir, err := os.MkdirTemp("", "kafka-bench-")
+	r, err := o.newReport()
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	ours, floor, err := build(ctx, dir)
+
+	var b bench
+	defer b.close()
+	if b.dir, err = os.MkdirTemp("", "kafka-bench-"); err != nil {
+		return err
+	}
+	if b.ours, b.floor, err = build(ctx, b.dir); err != nil {
+		return err
+	}
+
+	courses, err := coursesOf(o.series, b.dir)
 	if err != nil {
 		return err
 	}
-	cluster, err := testbed.Start(ctx, testbed.Options{Proxied: true, Authorizer: true})
-	if err != nil {
-		return err
+	for _, c := range courses {
+		fmt.Fprintf(os.Stderr, "%d %s, %s, -parallelism=%d\n", c.size, c.subject.name, c.latency, c.parallelism)
+		figures, err := b.measure(ctx, c)
+		if err != nil {
+			return err
+		}
+
+		for _, f := range figures {
+			fmt.Fprintf(os.Stderr, "  %-22s %6.2f s  %s\n", f.Command, f.Ours.Seconds, f.Traffic.byName())
+			r.set(f)
+		}
+		if err := o.save(r); err != nil {
+			return err
+		}
 	}
-	defer func() { _ = cluster.Close() }()
-	faults, err := cluster.Faults()
-	if err != nil {
-		return err
-	}
-	b := bench{cluster: cluster, faults: faults, ours: ours, floor: floor, dir: dir}
-	for _, s := range o.series {
+
+	_, err = fmt.Fprint(os.Stdout, r.markdown())
+	return err
+}
+
+// coursesOf returns all combinations of each series.
+func coursesOf(all []series, dir string) (courses []course, _ error) {
+	for _, s := range all {
+		subjects, err := subjectsOf(s.subjects)
+		if err != nil {
+			return nil, err
+		}
 		for _, size := range s.sizes {
-			if err := b.measure(ctx, s, size, o.save); err != nil {
-				return err
+			for _, subject := range subjects {
+				if !subject.fixed || size == s.sizes[0] {
+					courses = append(courses, course{series: s, subject: subject, size: size, dir: dir}.variants()...)
+				}
 			}
 		}
 	}
-	return table(os.Stdout, b.figures)
+	return courses, nil
+}
+
+// variants returns the course with each latency and parallelism of its series.
+func (c course) variants() (all []course) {
+	for _, c.latency = range c.series.latencies {
+		for _, c.parallelism = range c.series.parallelism {
+			all = append(all, c)
+		}
+	}
+	return all
 }
 
 // bench has the state that all measurements share.
 type bench struct {
+	// cluster is nil until a course needs real brokers.
 	cluster          *testbed.Cluster
-	faults           *testbed.Faults
 	ours, floor, dir string
 	// made is the number of existing topics, acls that of the ACLs which no provider manages.
 	made, acls int
-	figures    []figure
 }
 
-// measure measures the combinations of a series for one number of topics. It saves the report after
-// each one, because a full benchmark takes half an hour.
-func (b *bench) measure(ctx context.Context, s series, size int, save func([]figure) error) error {
-	if err := topics(ctx, b.cluster, b.made, size); err != nil {
-		return err
+func (b *bench) close() {
+	if b.cluster != nil {
+		_ = b.cluster.Close()
 	}
-	b.made = max(b.made, size)
-	subjects, err := subjectsOf(s.subjects)
-	if err != nil {
-		return err
-	}
-	for _, subject := range subjects {
-		if subject.fixed && size != s.sizes[0] {
-			continue
-		}
-		if b.acls < subject.otherACLs {
-			if err := otherACLs(ctx, b.cluster, subject.otherACLs); err != nil {
-				return err
-			}
-			b.acls = subject.otherACLs
-		}
-		for _, latency := range s.latencies {
-			for _, parallelism := range s.parallelism {
-				c := course{
-					subject: subject, size: size, parallelism: parallelism, latency: latency, commands: s.commands,
-					servers: b.cluster.BootstrapServers(), dir: b.dir,
-				}
-				found, err := c.measure(ctx, b.faults, b.ours, b.floor, s.runs)
-				if err != nil {
-					return err
-				}
-				b.figures = append(b.figures, found...)
-				if err := save(b.figures); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return nil
+	_ = os.RemoveAll(b.dir)
 }
 
-// topics creates topics until there are the given number.
-func topics(ctx context.Context, cluster *testbed.Cluster, from, to int) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.BootstrapServers()...))
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-	const chunk = 500
-	for first := from; first < to; first += chunk {
-		var names []string
-		for i := first; i < min(first+chunk, to); i++ {
-			names = append(names, name(i))
-		}
-		answers, err := kadm.NewClient(client).CreateTopics(ctx, 1, 1, nil, names...)
-		if err == nil {
-			err = answers.Error()
-		}
+// measure measures a course on the cluster that it needs.
+func (b *bench) measure(ctx context.Context, c course) ([]figure, error) {
+	if c.subject.fakeBrokers > 0 {
+		fake, err := startFake(c.subject.fakeBrokers, c.size*c.subject.otherTopics, c.latency)
 		if err != nil {
-			return fmt.Errorf("make topics: %w", err)
+			return nil, err
 		}
+		defer fake.Close()
+
+		c.servers = fake.ListenAddrs()[:3]
+		return c.measure(ctx, b.ours, b.floor)
 	}
-	return settle(ctx, client, to)
+
+	if err := b.prepare(ctx, c); err != nil {
+		return nil, err
+	}
+	c.servers = b.cluster.BootstrapServers()
+	return c.measure(ctx, b.ours, b.floor)
 }
 
-// deleteTopics deletes the topics that the subject [wholeTopics] has created, if its commands did not.
-// Terraform takes a minute for 1000 topics.
-func deleteTopics(ctx context.Context, servers []string) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(servers...))
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-	admin := kadm.NewClient(client)
-	for {
-		listed, err := admin.ListTopics(ctx)
-		if err != nil {
-			return err
-		}
-		left := slices.DeleteFunc(listed.Names(), func(name string) bool { return !strings.HasPrefix(name, newTopic) })
-		if len(left) == 0 {
-			return nil
-		}
-		// Some brokers may still list topics that are gone.
-		if _, err := admin.DeleteTopics(ctx, left[:min(len(left), 500)]...); err != nil {
+// prepare starts the real brokers, fills them, and sets their latency.
+func (b *bench) prepare(ctx context.Context, c course) (err error) {
+	if b.cluster == nil {
+		if b.cluster, err = testbed.Start(ctx, testbed.Options{Proxied: true, Authorizer: true}); err != nil {
 			return err
 		}
 	}
-}
-
-// otherACLs creates ACLs of other users.
-func otherACLs(ctx context.Context, cluster *testbed.Cluster, count int) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.BootstrapServers()...))
+	faults, err := b.cluster.Faults()
 	if err != nil {
 		return err
 	}
-	defer client.Close()
-	const chunk = 1000
-	var names []string
-	for i := range chunk {
-		names = append(names, name(i))
+
+	if err := faults.Latency(0); err != nil { //nolint:contextcheck // sets an option of the proxy
+		return err
 	}
-	for i := range count / chunk {
-		all := kadm.NewACLs().Allow(fmt.Sprintf("User:other-%d", i)).AllowHosts("*").Topics(names...).Operations(kadm.OpRead)
-		created, err := kadm.NewClient(client).CreateACLs(ctx, all)
-		if err == nil && len(created) > 0 {
-			err = created[0].Err
-		}
-		if err != nil {
-			return fmt.Errorf("make ACLs: %w", err)
-		}
+	if err := b.fill(ctx, c); err != nil {
+		return err
 	}
-	return nil
+	return faults.Latency(c.latency) //nolint:contextcheck // sets an option of the proxy
 }
 
-// settle waits until all brokers know all topics.
-func settle(ctx context.Context, client *kgo.Client, count int) error {
-	admin := kadm.NewClient(client)
-	for {
-		listed, err := admin.ListTopics(ctx)
-		if err == nil && len(listed.Names()) >= count {
-			return nil
+// fill creates the objects that a course needs and does not manage.
+func (b *bench) fill(ctx context.Context, c course) error {
+	if c.subject.needsTopics && b.made < c.size {
+		if err := topics(ctx, b.cluster, b.made, c.size); err != nil {
+			return err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(100 * time.Millisecond):
-		}
+		b.made = c.size
 	}
-}
+	if b.acls < c.subject.otherACLs {
+		if err := otherACLs(ctx, b.cluster, c.subject.otherACLs); err != nil {
+			return err
+		}
+		b.acls = c.subject.otherACLs
+	}
+	if c.subject.groups == 0 {
+		return nil
+	}
 
-func name(i int) string { return fmt.Sprintf("bench-%05d", i) }
+	if err := oldRecords(ctx, b.cluster, c.size); err != nil {
+		return err
+	}
+	return groups(ctx, b.cluster, c.size, c.size*c.subject.groups)
+}

@@ -12,27 +12,26 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // seeded reports whether the state of many resources is generated from one. Terraform needs
 // quadratic time to create resources. For 5000 resources, this would take most of the time and add
 // nothing to the result.
 func (c course) seeded() bool {
-	return c.subject.own != nil && len(c.commands) > 0 && !slices.Contains(c.commands, creation)
+	return c.subject.own != nil && len(c.series.commands) > 0 && !slices.Contains(c.series.commands, creation)
 }
 
 // seed creates the configs on the cluster and the state of a workspace, like an apply would.
-func (c course) seed(ctx context.Context, workspace string, environment ...string) error {
+func (c course) seed(ctx context.Context, workspace string) error {
 	if err := c.seedTopics(ctx); err != nil {
 		return err
 	}
-	return c.seedState(ctx, workspace, environment...)
+	return c.seedState(ctx, workspace)
 }
 
 // seedTopics sets the configs of the first edition on all topics.
 func (c course) seedTopics(ctx context.Context) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.servers...))
+	client, err := connect(c.servers)
 	if err != nil {
 		return err
 	}
@@ -61,9 +60,9 @@ func (c course) seedTopics(ctx context.Context) error {
 }
 
 // seedState applies one resource and generates the state of all others from it.
-func (c course) seedState(ctx context.Context, workspace string, environment ...string) error {
+func (c course) seedState(ctx context.Context, workspace string) error {
 	one := []string{"apply", "-auto-approve", "-no-color", "-input=false", "-var=edition=0", "-var=size=1"}
-	if _, err := terraform(ctx, workspace, step{args: one}, environment...); err != nil {
+	if _, err := terraform(ctx, workspace, step{args: one}); err != nil {
 		return err
 	}
 	file := filepath.Join(workspace, "terraform.tfstate")

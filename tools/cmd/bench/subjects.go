@@ -3,9 +3,12 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/twmb/franz-go/pkg/kadm"
 )
 
 // Names of subjects.
@@ -19,11 +22,18 @@ const (
 	moreACLs      = "ACLs next to 80,000"
 	quotas        = "quotas"
 	credentials   = "SCRAM credentials"
+	consumed      = "topic configs, one group each"
+	muchConsumed  = "topic configs, ten groups each"
+	smallCluster  = "topics on 6 brokers"
+	largeCluster  = "topics on 60 brokers"
 )
 
 // subjectNames are the names of all subjects.
-func subjectNames() []string {
-	return []string{topicsByCount, topicsByKey, brokers, layouts, wholeTopics, acls, quotas, credentials, moreACLs}
+func subjectNames() (names []string) {
+	for _, s := range knownSubjects() {
+		names = append(names, s.name)
+	}
+	return names
 }
 
 // subject is a kind of resource and its configuration.
@@ -37,7 +47,18 @@ type subject struct {
 	otherACLs int
 	// fixed means that there is one resource for each broker, regardless of the size.
 	fixed bool
+	// needsTopics means that each resource refers to a topic that exists.
+	needsTopics bool
+	// groups is how many consumer groups each topic has. They have not read its old records.
+	groups int
+	// fakeBrokers is the size of a simulated cluster that replaces the real one. It has otherTopics for each resource.
+	fakeBrokers, otherTopics int
+	// cleanUp deletes the objects that the provider has left, so that the next run does the same work.
+	cleanUp func(context.Context, *kadm.Client) error
 }
+
+// hasFloor reports whether the subject is compared with the floor. The others are compared with each other.
+func (s subject) hasFloor() bool { return s.groups == 0 && s.fakeBrokers == 0 }
 
 // topicConfigs have the same resources, written with count or with for_each.
 const topicConfigs = `
@@ -118,19 +139,30 @@ resource "kafka_user_scram_credential" "u" {
 }
 `
 
-// subjectsOf returns the subjects with these names.
-func subjectsOf(names []string) ([]subject, error) {
-	known := []subject{
-		{name: topicsByCount, own: topicConfigsOwn, resources: fmt.Sprintf(topicConfigs, "count  = var.size", `format("bench-%05d", count.index)`)},
-		{name: topicsByKey, resources: fmt.Sprintf(topicConfigs, `for_each = toset([for i in range(var.size) : format("bench-%05d", i)])`, "each.key")},
+func knownSubjects() []subject {
+	byCount := fmt.Sprintf(topicConfigs, "count  = var.size", `format("bench-%05d", count.index)`)
+	byKey := fmt.Sprintf(topicConfigs, `for_each = toset([for i in range(var.size) : format("bench-%05d", i)])`, "each.key")
+
+	return []subject{
+		{name: topicsByCount, resources: byCount, needsTopics: true, own: topicConfigsOwn},
+		{name: topicsByKey, resources: byKey, needsTopics: true},
 		{name: brokers, resources: brokerConfigs, fixed: true},
-		{name: layouts, resources: assignments},
-		{name: wholeTopics, resources: newTopics},
-		{name: acls, resources: accessRules},
+		{name: layouts, resources: assignments, needsTopics: true},
+		{name: wholeTopics, resources: newTopics, cleanUp: deleteTopics},
+		{name: acls, resources: accessRules, cleanUp: deleteACLs},
 		{name: quotas, resources: userQuotas},
 		{name: credentials, resources: scramCredentials},
-		{name: moreACLs, resources: accessRules, otherACLs: 80_000},
+		{name: moreACLs, resources: accessRules, cleanUp: deleteACLs, otherACLs: 80_000},
+		{name: consumed, resources: byCount, needsTopics: true, own: topicConfigsOwn, groups: 1},
+		{name: muchConsumed, resources: byCount, needsTopics: true, own: topicConfigsOwn, groups: 10},
+		{name: smallCluster, resources: newTopics, cleanUp: deleteTopics, fakeBrokers: 6, otherTopics: 9},
+		{name: largeCluster, resources: newTopics, cleanUp: deleteTopics, fakeBrokers: 60, otherTopics: 99},
 	}
+}
+
+// subjectsOf returns the subjects with these names.
+func subjectsOf(names []string) ([]subject, error) {
+	known := knownSubjects()
 	var wanted []subject
 	for _, name := range names {
 		i := slices.IndexFunc(known, func(s subject) bool { return s.name == strings.TrimSpace(name) })

@@ -51,7 +51,8 @@ func terraform(ctx context.Context, dir string, s step, environment ...string) (
 	}
 	cmd := exec.CommandContext(ctx, path, s.args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CHECKPOINT_DISABLE=1", "TF_CLI_CONFIG_FILE="+filepath.Join(dir, "cli.tfrc"))
+	cmd.Env = append(terraformcli.CleanEnvironment(os.Environ()),
+		"GOGC=", "CHECKPOINT_DISABLE=1", "TF_CLI_CONFIG_FILE="+filepath.Join(dir, "cli.tfrc"))
 	cmd.Env = append(cmd.Env, environment...)
 	var output bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &output, &output
@@ -68,6 +69,9 @@ func terraform(ctx context.Context, dir string, s step, environment ...string) (
 	}
 	if changes := bytes.Contains(output.Bytes(), []byte("Plan: ")); s.unchanged && changes {
 		return sample{}, fmt.Errorf("something changes:\n%s", output.String())
+	}
+	if !strings.Contains(output.String(), s.shows) {
+		return sample{}, fmt.Errorf("the output lacks %q:\n%s", s.shows, output.String())
 	}
 	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	return sample{Seconds: took.Seconds(), CPUSeconds: cpu.Seconds(), Provider: provider}, nil
@@ -86,33 +90,24 @@ var (
 	byteFigures = regexp.MustCompile(`\b(?:sent|received)_bytes=(\d+)`)
 )
 
-// count runs the steps again with the log of the provider, which lists its requests. The log takes
+// timed runs a step without a log.
+func timed(ctx context.Context, workspace string, s step) (sample, error) {
+	return terraform(ctx, workspace, s)
+}
+
+// counted runs a step with the log of the provider, which lists its requests. The log takes
 // time, so this pass is not measured.
-func (c course) count(ctx context.Context, binary string, steps []step) ([]traffic, error) {
-	workspace, err := c.workspace(binary)
+func counted(ctx context.Context, workspace string, s step) (traffic, error) {
+	log := filepath.Join(workspace, "provider.log")
+	_ = os.Remove(log)
+
+	_, err := terraform(ctx, workspace, s,
+		"TF_LOG_PROVIDER=DEBUG", "TF_LOG_PATH="+log, "TF_LOG_SDK=OFF", "TF_LOG_SDK_FRAMEWORK=OFF", "TF_LOG_SDK_PROTO=OFF")
 	if err != nil {
-		return nil, err
+		return traffic{}, err
 	}
-	defer func() { _ = os.RemoveAll(workspace) }()
-	if c.seeded() {
-		if err := c.seed(ctx, workspace); err != nil {
-			return nil, err
-		}
-	}
-	var all []traffic
-	for _, s := range steps {
-		log := filepath.Join(workspace, "provider.log")
-		_ = os.Remove(log)
-		if _, err := terraform(ctx, workspace, s, "TF_LOG_PROVIDER=DEBUG", "TF_LOG_PATH="+log); err != nil {
-			return nil, err
-		}
-		text, err := os.ReadFile(log)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, trafficIn(string(text)))
-	}
-	return all, nil
+	text, err := os.ReadFile(log)
+	return trafficIn(string(text)), err
 }
 
 // trafficIn reads the log of the provider.
