@@ -10,6 +10,7 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"runtime"
 	"syscall"
 
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6/tf6server"
@@ -66,6 +67,11 @@ func main() {
 	if !*debug {
 		provider.QuietSDKLogs()
 	}
+
+	// The framework allocates much and keeps little, so the collector would run every few megabytes. This block is
+	// never touched. It makes collections rarer at a fixed cost in memory, while a higher GOGC would multiply it.
+	defer runtime.KeepAlive(make([]byte, 32<<20))
+
 	var options []tf6server.ServeOpt
 	if *debug {
 		options = append(options, tf6server.WithManagedDebug())
