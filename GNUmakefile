@@ -244,8 +244,8 @@ comma := ,
 bench = @unset GOGC && terraform=$$(go run ./tools/cmd/terraform) && TF_ACC_TERRAFORM_PATH="$$terraform" go run ./tools/cmd/bench
 
 .PHONY: bench
-bench: have-jvm $(EMPTY_TFRC) ## Measure plan, apply and destroy beside a provider that does nothing; half an hour on two cores
-	$(bench) -preset full -json tools/cmd/bench/figures.json -markdown tools/cmd/bench/figures.md
+bench: have-jvm $(EMPTY_TFRC) ## Write the tables of the performance page, in a quarter of an hour (ONLY=topics,acls repeats some); then run generate
+	$(bench) -preset full -only '$(ONLY)' -json tools/cmd/bench/figures.json -markdown templates/guides/performance.md
 
 .PHONY: bench-quick
 bench-quick: have-jvm $(EMPTY_TFRC) ## The same for a few topics, once: that the measurement still works

@@ -14,6 +14,8 @@
 //	the cluster      brokers.go, cordons.go; abilities.go: which changes it validates and accepts
 //	an old broker    unregister.go; views.go: whether all brokers agree, and whether they hide topics
 //	a large refresh  prefetch.go: reads before they are asked for; listing.go: all objects of a kind at once
+//	many moves       recentlogdirs.go, movehistory.go: reads for one topic that serve others
+//	all brokers      allbrokers.go asks them in parallel
 //	writes           retry.go: repeats a write until it has an outcome, and waits until brokers show it
 //	the protocol     messages.go: the requests that sarama sends; frames.go: those that it cannot express
 //	errors           brokererrors.go
