@@ -23,7 +23,7 @@ type pureFunction struct {
 func All() []func() function.Function {
 	var all []func() function.Function
 	for _, f := range []pureFunction{
-		spreadReplicas, rebalance, rebalanceCluster, replaceBroker, checkAssignment, reassignmentJSONDecode, reassignmentJSONEncode,
+		spreadReplicas, rebalance, rebalanceCluster, brokerLoad, replaceBroker, checkAssignment, reassignmentJSONDecode, reassignmentJSONEncode,
 		toMilliseconds, toBytes,
 	} {
 		all = append(all, func() function.Function { return f })
@@ -43,7 +43,12 @@ func (f pureFunction) Definition(_ context.Context, _ function.DefinitionRequest
 
 // Run calls the function.
 func (f pureFunction) Run(ctx context.Context, req function.RunRequest, resp *function.RunResponse) {
-	arguments := make([]attr.Value, len(f.definition.Parameters))
+	count := len(f.definition.Parameters)
+	if f.definition.VariadicParameter != nil {
+		count++ // one tuple has all further arguments
+	}
+
+	arguments := make([]attr.Value, count)
 	for i := range arguments {
 		if resp.Error = req.Arguments.GetArgument(ctx, i, &arguments[i]); resp.Error != nil {
 			return

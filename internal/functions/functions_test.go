@@ -71,7 +71,7 @@ func TestFunctions(t *testing.T) {
 				"a": object{"assignment": object{"0": ids(1), "1": ids(3)}, "sizes": nil},
 				"b": object{"assignment": object{"0": ids(2)}, "sizes": object{"0": nil}},
 			}, object{"1": nil, "2": nil}},
-			object{"a": object{"0": ids(1), "1": ids(1)}, "b": object{"0": ids(2)}},
+			object{"a": object{"0": ids(1), "1": ids(2)}, "b": object{"0": ids(2)}},
 		},
 		"encode": {
 			"reassignment_json_encode", []any{object{"b": object{"10": ids(2, 1), "9": ids(1)}, "a.b": object{"0": ids(3)}}},

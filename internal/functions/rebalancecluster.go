@@ -21,42 +21,43 @@ var rebalanceCluster = pureFunction{
 		Summary: "Balances the replicas of all topics over brokers",
 		MarkdownDescription: "Returns the assignment of each topic, with bytes and preferred leaders that are even over the brokers. The guide " +
 			"[Balance a cluster](../guides/balance-a-cluster.md) has a module that applies the result.\n\n" +
-			"If the bytes and the leaders of each broker are within 10 % of the average, all assignments stay as they are, so topics can grow without a change in " +
-			"each plan. Otherwise, replicas move from full brokers to empty ones. Brokers copy about as much data as the full ones store above the average. If " +
-			"sizes or racks prevent an even result, replicas move only if the load of a broker changes by more than 10 %.\n\n" +
-			"Replicas on brokers that are not listed always move to listed ones. This empties a broker before you remove it. Brokers that are down keep their " +
+			"If the bytes and the leaders of each broker are within `tolerance` of the average, no replica moves, so topics can " +
+			"grow without a change in each plan. Otherwise, replicas move from full brokers to empty ones. Brokers copy about as " +
+			"much data as the full ones store above the average. If sizes or racks prevent an even result, replicas move only if " +
+			"the load of a broker changes by more than `tolerance`.\n\n" +
+			"No broker leads more than its even share of a topic, rounded up, plus one, as far as the replicas allow. This copies " +
+			"no data. Among moves of equal cost, the function prefers those that spread the replicas of a topic.\n\n" +
+			"Replicas on brokers that are not listed move to listed ones. This empties a broker before you remove it. Brokers that are down keep their " +
 			"replicas if you list them.\n\n" +
-			"Each partition stays on as many racks as before. If all brokers have a rack, replicas in the same rack move if another rack has none.",
-		Parameters: []function.Parameter{
-			function.MapParameter{
-				Name: "topics",
-				ElementType: types.ObjectType{AttrTypes: map[string]attr.Type{
-					"assignment": assignmentArgument,
-					"sizes":      types.MapType{ElemType: types.NumberType},
-				}},
-				MarkdownDescription: "Topics by name, for example `topics` of the data source `kafka_topics`. `assignment` has the broker IDs of the replicas of each " +
-					"partition, and `sizes` the bytes of one replica of each partition. Both are keyed by partition number. Replicas of unknown size " +
-					"move only if their broker is not listed.",
-			},
-			brokersParameter(),
+			"Each partition stays on as many racks as before. If all brokers have a rack, replicas in the same rack move if another rack has none.\n\n" +
+			optionsDescription,
+		Parameters: []function.Parameter{topicsParameter(), brokersParameter()},
+		VariadicParameter: function.DynamicParameter{
+			Name:                "options",
+			AllowNullValue:      true,
+			MarkdownDescription: "At most one object with any of `keep`, `max_bytes`, `tolerance` and `cordoned`.",
 		},
 		Return: function.MapReturn{ElementType: assignmentResult},
 	},
 	run: func(arguments []attr.Value) (attr.Value, *function.FuncError) {
-		topics := map[string]placement.Topic{}
-		objects := elements(arguments[0])
-		for _, name := range slices.Sorted(maps.Keys(objects)) {
-			topic, err := topicOf(objects[name])
-			if err != nil {
-				return nil, badArgument(0, fmt.Errorf("topic %s: %w", name, err))
-			}
-			topics[name] = topic
+		topics, err := topicsOf(arguments[0])
+		if err != nil {
+			return nil, badArgument(0, err)
 		}
 		brokers, err := brokersOf(arguments[1])
 		if err != nil {
 			return nil, badArgument(1, err)
 		}
-		balanced, err := placement.RebalanceCluster(topics, brokers)
+		options, err := optionsOf(arguments[2])
+		if err != nil {
+			return nil, badArgument(2, err)
+		}
+
+		for name, topic := range topics {
+			topic.Keep = options.keep.Match(name)
+			topics[name] = topic
+		}
+		balanced, err := placement.RebalanceCluster(topics, brokers, options.Options)
 		if err != nil {
 			return nil, placementError(err, 0, 1)
 		}
@@ -66,6 +67,33 @@ var rebalanceCluster = pureFunction{
 		}
 		return types.MapValueMust(assignmentResult, assignments), nil
 	},
+}
+
+func topicsParameter() function.Parameter {
+	return function.MapParameter{
+		Name: "topics",
+		ElementType: types.ObjectType{AttrTypes: map[string]attr.Type{
+			"assignment": assignmentArgument,
+			"sizes":      types.MapType{ElemType: types.NumberType},
+		}},
+		MarkdownDescription: "Topics by name, for example `topics` of the data source `kafka_topics`. `assignment` has the broker IDs of the replicas of each " +
+			"partition, and `sizes` the bytes of one replica of each partition. Both are keyed by partition number. Replicas of unknown size " +
+			"count as empty, and move only if their broker is not listed.",
+	}
+}
+
+// topicsOf reads a topics argument.
+func topicsOf(value attr.Value) (map[string]placement.Topic, error) {
+	topics := map[string]placement.Topic{}
+	objects := elements(value)
+	for _, name := range slices.Sorted(maps.Keys(objects)) {
+		topic, err := topicOf(objects[name])
+		if err != nil {
+			return nil, fmt.Errorf("topic %s: %w", name, err)
+		}
+		topics[name] = topic
+	}
+	return topics, nil
 }
 
 // topicOf reads an element of topics. A size that is null or missing is unknown.

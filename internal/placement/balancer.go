@@ -191,7 +191,7 @@ func (b *balancer) find(m move) (slotRef, bool) {
 	}
 	for _, ref := range candidates {
 		p := &b.partitions[ref.partition]
-		if p.slots[ref.slot] == m.from && b.destinations(p, ref.slot)[m.to] {
+		if p.slots[ref.slot] == m.from && p.allowed[m.to] && b.destinations(p, ref.slot)[m.to] {
 			return ref, true
 		}
 	}

@@ -266,7 +266,7 @@ func Rebalance(topic string, current Assignment, brokers []Broker) (Assignment, 
 	}
 	c := newCluster(out, target)
 	c.balanceReplicas(out)
-	c.balanceLeaders(out)
+	c.balanceLeaders(out, func(int) bool { return false })
 	return out, nil
 }
 
@@ -292,13 +292,14 @@ func (c *cluster) balanceReplicas(a Assignment) {
 }
 
 // balanceLeaders changes preferred leaders in place. The new and the old leader swap places in the
-// list.
-func (c *cluster) balanceLeaders(a Assignment) {
+// list. Partitions for which kept is true only count as load.
+func (c *cluster) balanceLeaders(a Assignment, kept func(partition int) bool) {
 	b := newBalancer(c, make([]int, len(c.ids)), false)
 	for p, replicas := range a {
 		allowed := make(set, len(c.ids))
 		for _, id := range replicas {
-			allowed[c.index[id]] = true
+			broker := c.index[id]
+			allowed[broker] = c.keeps[broker] && !kept(p)
 		}
 		leader := c.index[replicas[0]]
 		b.load[leader]++

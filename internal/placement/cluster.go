@@ -89,11 +89,11 @@ func (c *cluster) perRack(brokers []int) []int {
 
 // racksOf returns the number of different racks of the brokers.
 func (c *cluster) racksOf(brokers []int) int {
-	seen := map[int]bool{}
+	seen := make(set, c.racks)
 	for _, b := range brokers {
 		seen[c.rack[b]] = true
 	}
-	return len(seen)
+	return seen.size()
 }
 
 // set is a set of broker indexes.

@@ -28,7 +28,7 @@ func topicsGen(ids []int32, most int64) *rapid.Generator[map[string]placement.To
 
 func rebalanceCluster(t failer, topics map[string]placement.Topic, brokers []placement.Broker) map[string]placement.Assignment {
 	t.Helper()
-	got, err := placement.RebalanceCluster(topics, brokers)
+	got, err := placement.RebalanceCluster(topics, brokers, placement.DefaultOptions())
 	if err != nil {
 		t.Fatalf("unexpected error: %v", err)
 	}

@@ -7,7 +7,8 @@
 //
 //   - target.go: [Assignment], [Broker], [Target] (the requirements), and the errors.
 //   - change.go: [Change], [Spread], [Rebalance] and [ReplaceBroker] compute an assignment.
-//   - rebalancecluster.go, replicamover.go: [RebalanceCluster], for all topics at once.
+//   - rebalancecluster.go: [RebalanceCluster], for all topics at once. partitions.go joins the topics,
+//     loads.go counts ([Loads]), and its steps are in the files named below.
 //   - check.go: [Check], [CheckReplicas] and [CheckChange] return the problems of an assignment,
 //     [CostOf] the copies that a change needs.
 //   - cluster.go, balancer.go, ties.go: the algorithm below Change, Spread and Rebalance.
@@ -68,12 +69,17 @@
 // size. RebalanceCluster weighs them with their bytes. That is a bin-packing problem, for which it
 // uses a greedy method:
 //
-//  1. Replicas that cannot stay move, the largest first, each to the broker with the fewest bytes.
+//  1. Replicas that cannot stay move, the largest first, each to the broker with the fewest bytes
+//     (repair.go).
 //  2. If the bytes are uneven, replicas move from the fullest broker to the emptiest one. Their size
 //     is the average of those that have to move, so that the numbers of replicas become even too. At
-//     the end, a large replica may be exchanged for a small one.
+//     the end, a large replica may be exchanged for a small one (replicamover.go).
 //  3. If the preferred leaders are uneven, or replicas have moved in step 2, leaders change by the
 //     order of the lists, as in Rebalance. If that is not enough, small replicas move.
+//  4. If replicas have moved, steps 1 to 3 run again from the start, and prefer the moves that spread
+//     a topic. That result wins if it costs the same and is as even.
+//  5. The order of the lists limits the leaders that a broker has of each topic (leaders.go).
+//  6. If the result copies more than MaxBytes, only a part of it is returned (budget.go).
 //
 // # Racks
 //

@@ -3,8 +3,6 @@
 package placement
 
 import (
-	"cmp"
-	"fmt"
 	"math"
 	"slices"
 )
@@ -15,216 +13,214 @@ type Topic struct {
 	// Sizes are the bytes of one replica of each partition. A size that is negative or missing is
 	// unknown.
 	Sizes []int64
+	// Keep makes the topic count as load without changing it, even on brokers that are not listed.
+	Keep bool
 }
 
-// evenness is the fraction of the average load by which the load of a broker may differ from it.
-const evenness = 0.1
+// Options steer [RebalanceCluster]. Start with [DefaultOptions].
+type Options struct {
+	// MaxBytes limits the bytes to copy. The replicas of a larger partition never move.
+	MaxBytes int64
+	// Tolerance is the fraction of the average by which the load of a broker may differ from it.
+	Tolerance float64
+	// Cordoned are the ids of brokers that get no new replicas. They keep theirs if they are listed.
+	Cordoned []int32
+}
+
+const defaultTolerance = 0.1
+
+// DefaultOptions returns options with a tolerance of 10 % and no limit on the bytes.
+func DefaultOptions() Options {
+	return Options{MaxBytes: math.MaxInt64, Tolerance: defaultTolerance}
+}
 
 // RebalanceCluster returns assignments of all topics with bytes and preferred leaders that are even
-// over the brokers. Each partition keeps its number of replicas and at least its number of racks.
+// over the brokers. Each partition keeps its number of replicas and at least its number of racks. No
+// broker leads more than its share of a topic, rounded up, plus one, as far as the replicas allow.
 //
 // It first moves the replicas that cannot stay: those on brokers that are not listed, duplicates,
 // and those of partitions that are on too few racks. Then it balances the bytes if they differ from
-// the average by more than 10 % on any broker, and the leaders in the same way. It copies about as
-// many bytes as the brokers have above the average.
+// the average by more than the tolerance on any broker, and the leaders in the same way. It copies
+// about as many bytes as the brokers have above the average.
 //
-// If sizes or racks prevent an even result, it changes the assignment only if the load of a broker
-// changes by 10 % of the average. Small differences of the sizes therefore never move replicas.
+// If sizes or racks prevent an even result, replicas move only if the load of a broker changes by
+// more than the tolerance. Small differences of the sizes therefore never move replicas.
 //
 // Partitions of unknown size count as empty and move only if they cannot stay. Errors name the topic
 // and wrap a *TooFewBrokersError or *InvalidTargetError.
-func RebalanceCluster(topics map[string]Topic, brokers []Broker) (map[string]Assignment, error) {
+func RebalanceCluster(topics map[string]Topic, brokers []Broker, options Options) (map[string]Assignment, error) {
 	list := partitionsBySize(topics)
 	if len(list) == 0 {
-		return byTopic(topics, nil, nil), nil
+		return byTopic(topics, nil, nil, nil), nil
 	}
-	all, sizes := make(Assignment, len(list)), make([]int64, len(list))
+
+	current := make(Assignment, len(list))
 	for i, p := range list {
-		all[i], sizes[i] = slices.Clone(topics[p.topic].Assignment[p.number]), p.size
+		current[i] = slices.Clone(topics[p.topic].Assignment[p.number])
 	}
-	target, err := clusterTarget(brokers).resolve(all)
+	target, err := clusterTarget(brokers, options.Cordoned).resolve(current)
 	if err != nil {
 		return nil, err
 	}
-	if err := newCluster(all, target).replaceReplicas(all, list, target.Racks); err != nil {
+
+	r := &rebalancer{cluster: newCluster(current, target), options: options, list: list, topics: len(topics)}
+	repairs, err := r.findRepairs(current, target.Racks)
+	if err != nil {
 		return nil, err
 	}
-	return byTopic(topics, list, newCluster(all, target).balanceLoads(all, sizes)), nil
-}
 
-// balanceLoads returns a more even assignment. It returns the present one if that is even, or if no
-// other one is much better.
-func (c *cluster) balanceLoads(a Assignment, sizes []int64) Assignment {
-	bytesOf := func(a Assignment) []int64 { return c.bytesOf(a, sizes) }
-	balanceLeaders := func(a Assignment) {
-		c.balanceLeaders(a)
-		m := newReplicaMover(c, a, sizes)
-		if !isEven(m.leaders) {
-			m.balanceBytes() // moveLeader needs brokers with equal bytes
-		}
-		if m.balanceLeaders() {
-			c.balanceLeaders(a)
-		}
+	ids := r.renumber(current)
+	next := r.balance(current, repairs)
+	if r.bytesToCopy(current, next) > options.MaxBytes {
+		next = newLeaderOrder(r, r.withinBudget(current, next, repairs)).tolerable()
 	}
-	balanceBytes := func(a Assignment) {
-		newReplicaMover(c, a, sizes).balanceBytes()
-		balanceLeaders(a)
-	}
-	// Balancing the leaders can make another move of bytes possible. The next plan would find it, so
-	// the loop ends when nothing changes. That takes up to three rounds in the tests.
-	for range 10 {
-		next := evenOut(a, bytesOf, balanceBytes)
-		next = evenOut(next, c.leadersOf, balanceLeaders)
-		if next.Equal(a) {
-			break
-		}
-		a = next
-	}
-	return a
+	return byTopic(topics, list, next, ids), nil
 }
 
 // clusterTarget allows replicas on the brokers. If only some brokers have a rack, no replica moves
 // because of its rack: an administrator is adding racks to the brokers one by one.
-func clusterTarget(brokers []Broker) Target {
-	target := Target{Brokers: brokers, Allowed: idsOf(brokers), Racks: RacksSpread}
+func clusterTarget(brokers []Broker, cordoned []int32) Target {
+	target := Target{Brokers: brokers, Allowed: idsOf(brokers), Avoid: cordoned, Racks: RacksSpread}
 	if n := len(WithoutRack(brokers)); n > 0 && n < len(brokers) {
 		target.Racks = RacksPrefer
 	}
 	return target
 }
 
-// topicPartition is a partition of one of several topics. Its size is -1 if it is unknown.
-type topicPartition struct {
-	topic  string
-	number int
-	size   int64
+// rebalancer has the constant facts of one call of RebalanceCluster. Its methods take one assignment
+// for the partitions of all topics, in the order of list. After findRepairs, the id of a broker is its
+// index (see renumber).
+type rebalancer struct {
+	*cluster
+	options Options
+	list    []topicPartition
+	topics  int // the number of topics
 }
 
-// partitionsBySize returns the partitions of all topics, smallest first.
-func partitionsBySize(topics map[string]Topic) []topicPartition {
-	var list []topicPartition
-	for name, topic := range topics {
-		for p := range topic.Assignment {
-			size := int64(-1)
-			if p < len(topic.Sizes) {
-				size = max(topic.Sizes[p], -1)
-			}
-			list = append(list, topicPartition{name, p, size})
+// isKept reports whether the replica list of the partition must stay as it is.
+func (r *rebalancer) isKept(p int) bool { return r.list[p].keep }
+
+// isPinned reports whether the replicas of the partition must stay on their brokers.
+func (r *rebalancer) isPinned(p int) bool { return r.isKept(p) || r.list[p].size > r.options.MaxBytes }
+
+// preference decides between the replicas or brokers that a move can use.
+type preference int
+
+const (
+	bySize   preference = iota // the one that fits the loads best
+	bySpread                   // the one that spreads its topic best
+)
+
+// maxRounds limits the rounds of balance. Most clusters need two.
+const maxRounds = 20
+
+// balance returns the balanced assignment, whatever it costs. A round can make further moves possible.
+// The next plan would find them, so the rounds end when no replica moves.
+//
+// Only the moves by size decide whether replicas move at all. Another rule would copy data in
+// clusters that an earlier version has balanced.
+func (r *rebalancer) balance(a Assignment, repairs []repair) Assignment {
+	for range maxRounds {
+		next := r.evenLoads(r.repaired(a, repairs, bySize), bySize)
+		if sameBrokers(a, next) {
+			break
 		}
+
+		if spread := r.evenLoads(r.repaired(a, repairs, bySpread), bySpread); r.isBetter(a, spread, next) {
+			next = spread
+		}
+		a, repairs = newLeaderOrder(r, next).even(), nil
 	}
-	slices.SortFunc(list, func(a, b topicPartition) int {
-		return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.topic, b.topic), cmp.Compare(a.number, b.number))
-	})
-	return list
+	return r.reorder(a)
 }
 
-// byTopic returns the assignment of each topic. all has the replicas of the partitions in the list.
-func byTopic(topics map[string]Topic, list []topicPartition, all Assignment) map[string]Assignment {
-	out := make(map[string]Assignment, len(topics))
-	for name, topic := range topics {
-		out[name] = make(Assignment, len(topic.Assignment))
+// maxOrders limits the orders that reorder tries.
+const maxOrders = 32
+
+// reorder spreads the leaders of an assignment that needs no copies. In a cluster that cannot be even,
+// other leaders can make a move possible. It looks for leaders with which the next plan copies nothing.
+func (r *rebalancer) reorder(a Assignment) Assignment {
+	var next Assignment
+	for seed := range uint64(maxOrders) {
+		l := newLeaderOrder(r, a)
+		if seed > 0 {
+			l.shuffle(seed)
+		}
+
+		next = l.tolerable()
+		if next.Equal(a) || sameBrokers(next, r.evenLoads(next, bySize)) {
+			break
+		}
 	}
-	for i, p := range list {
-		out[p.topic][p.number] = all[i]
-	}
-	return out
+	return next
 }
 
-// replaceReplicas moves the replicas that cannot stay, in place and the largest first. Each goes to
-// the rack with the fewest replicas of its partition, and there to the broker with the fewest bytes.
-func (c *cluster) replaceReplicas(a Assignment, list []topicPartition, mode RackMode) error {
-	needs := make([]need, len(a))
-	bytes, replicas := make([]int64, len(c.ids)), make([]int64, len(c.ids))
-	add := func(broker int, p topicPartition) {
-		bytes[broker] += max(p.size, 0)
-		replicas[broker]++
+// isBetter reports whether x spreads the topics better than y, at the same cost and with loads that are
+// as even. Greedy moves never end at exactly the same bytes, so costs within 5 % count as the same.
+func (r *rebalancer) isBetter(current, x, y Assignment) bool {
+	asEven := func(loads func(Assignment) []int64) bool {
+		return deviation(loads(x)) <= max(deviation(loads(y))+r.precision()/5, r.precision()/2)
 	}
-	for i, p := range list {
-		if len(a[i]) == 0 {
-			return fmt.Errorf("topic %s: %w", p.topic, invalidTarget("partition %d has no replicas", p.number))
-		}
-		needs[i] = c.keep(a[i], len(a[i]), mode)
-		if err := c.enoughBrokers(p.number, needs[i]); err != nil {
-			return fmt.Errorf("topic %s: %w", p.topic, err)
-		}
-		for _, broker := range needs[i].kept {
-			add(broker, p)
-		}
-	}
-	for i, n := range slices.Backward(needs) {
-		members := slices.Clone(n.kept)
-		for range n.slots {
-			perRack, best := c.perRack(members), -1
-			for b := range n.allowed.members() {
-				if !slices.Contains(members, b) && (best < 0 ||
-					cmp.Or(cmp.Compare(perRack[c.rack[b]], perRack[c.rack[best]]), cmp.Compare(bytes[b], bytes[best]), cmp.Compare(replicas[b], replicas[best])) < 0) {
-					best = b
-				}
-			}
-			members = append(members, best)
-			add(best, list[i])
-		}
-		if n.slots > 0 {
-			a[i] = c.listInPlace(a[i], n.kept, members[len(n.kept):])
-		}
-	}
-	return nil
+
+	return !sameBrokers(current, x) &&
+		float64(r.bytesToCopy(current, x)) <= 1.05*float64(r.bytesToCopy(current, y)) &&
+		asEven(r.openBytes) && asEven(r.openLeaders) &&
+		r.countTopics(x).squares() < r.countTopics(y).squares()
 }
 
-// evenOut returns the assignment after the change. It returns the present one if the loads are even,
-// or if the change neither makes them even nor changes one by much.
-func evenOut(a Assignment, loads func(Assignment) []int64, change func(Assignment)) Assignment {
-	before := loads(a)
-	if isEven(before) {
+// evenLoads returns an assignment with more even bytes and leaders. It returns the present one if that
+// is even, or if no other one is much better.
+func (r *rebalancer) evenLoads(a Assignment, prefer preference) Assignment {
+	return r.evenLeaders(r.evenBytes(a, prefer), prefer)
+}
+
+func (r *rebalancer) evenBytes(a Assignment, prefer preference) Assignment {
+	before := r.openBytes(a)
+	if r.isEven(before) {
 		return a
 	}
+
 	next := a.Clone()
-	change(next)
-	after, much := loads(next), average(before)*evenness
-	if isEven(after) {
-		return next
+	newReplicaMover(r, next, prefer).balanceBytes()
+	r.balanceLeaders(next, r.isKept)
+	r.moveLeaders(next, prefer)
+	if !r.isWorthwhile(before, r.openBytes(next)) {
+		return a
 	}
-	for b := range before {
-		if math.Abs(float64(after[b]-before[b])) > much {
-			return next
-		}
-	}
-	return a
+	return next
 }
 
-// isEven reports whether each load differs from the average by at most 10 %, or by less than one.
-func isEven(loads []int64) bool {
-	mean := average(loads)
-	return !slices.ContainsFunc(loads, func(load int64) bool {
-		distance := math.Abs(float64(load) - mean)
-		return distance >= 1 && distance > mean*evenness
-	})
+// evenLeaders moves replicas only if another order of the lists is not enough. Totals that are uneven
+// because of the limit for each topic therefore copy nothing.
+func (r *rebalancer) evenLeaders(a Assignment, prefer preference) Assignment {
+	before := r.openLeaders(a)
+	if r.isEven(before) {
+		return a
+	}
+
+	reordered := a.Clone()
+	r.balanceLeaders(reordered, r.isKept)
+	withoutCopies := r.openLeaders(reordered)
+	if r.isEven(withoutCopies) {
+		return reordered
+	}
+
+	next := reordered.Clone()
+	r.moveLeaders(next, prefer)
+	after := r.openLeaders(next)
+	if !r.isWorthwhile(before, after) || !r.isWorthwhile(withoutCopies, after) {
+		return a
+	}
+	return next
 }
 
-func average(loads []int64) float64 {
-	sum := 0.0
-	for _, load := range loads {
-		sum += float64(load)
+// moveLeaders moves small replicas that lead, in place, until the leaders are even.
+func (r *rebalancer) moveLeaders(a Assignment, prefer preference) {
+	m := newReplicaMover(r, a, prefer)
+	if !r.isEven(only(r.accepts, m.leaders)) {
+		m.balanceBytes() // moveLeader needs brokers with equal bytes
 	}
-	return sum / float64(len(loads))
-}
-
-// bytesOf returns the bytes on each broker.
-func (c *cluster) bytesOf(a Assignment, sizes []int64) []int64 {
-	out := make([]int64, len(c.ids))
-	for p, replicas := range a {
-		for _, id := range replicas {
-			out[c.index[id]] += max(sizes[p], 0)
-		}
+	if m.balanceLeaders() {
+		r.balanceLeaders(a, r.isKept)
 	}
-	return out
-}
-
-// leadersOf returns the number of preferred leaders on each broker.
-func (c *cluster) leadersOf(a Assignment) []int64 {
-	out := make([]int64, len(c.ids))
-	for _, replicas := range a {
-		out[c.index[replicas[0]]]++
-	}
-	return out
 }

@@ -26,7 +26,7 @@ func TestRebalanceCluster(t *testing.T) {
 		{
 			"an empty broker",
 			map[string]Topic{"a": sized(Assignment{{1}, {1}}, 100, 1), "b": sized(Assignment{{1}, {1}}, 100, 1)}, plainBrokers(2),
-			map[string]Assignment{"a": {{1}, {1}}, "b": {{2}, {2}}},
+			map[string]Assignment{"a": {{1}, {2}}, "b": {{2}, {1}}},
 		},
 		{
 			"a large replica for a small one", map[string]Topic{"a": sized(Assignment{{1}, {1}, {1}, {2}, {2}, {2}}, 100, 60, 1, 5, 5, 5)}, plainBrokers(2),
@@ -53,7 +53,7 @@ func TestRebalanceCluster(t *testing.T) {
 			map[string]Assignment{"a": {{1, 2}, {2, 1}, {3}}},
 		},
 	} {
-		got, err := RebalanceCluster(c.topics, c.brokers)
+		got, err := RebalanceCluster(c.topics, c.brokers, DefaultOptions())
 		if err != nil || !maps.EqualFunc(got, c.want, Assignment.Equal) {
 			t.Errorf("%s: got %v, %v, want %v", c.name, got, err, c.want)
 		}
@@ -61,13 +61,13 @@ func TestRebalanceCluster(t *testing.T) {
 }
 
 func TestRebalanceClusterNamesTheTopicOfAnError(t *testing.T) {
-	_, err := RebalanceCluster(map[string]Topic{"a": {Assignment: Assignment{{1}}}, "b": {Assignment: Assignment{{1}, {1, 2, 3}}}}, plainBrokers(2))
+	_, err := RebalanceCluster(map[string]Topic{"a": {Assignment: Assignment{{1}}}, "b": {Assignment: Assignment{{1}, {1, 2, 3}}}}, plainBrokers(2), DefaultOptions())
 	var few *TooFewBrokersError
 	want := "topic b: partition 1 needs 3 replicas on different brokers, and only 2 brokers can hold them: [1, 2]"
 	if !errors.As(err, &few) || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
-	_, err = RebalanceCluster(map[string]Topic{"a": {Assignment: Assignment{{1}, {}}}}, plainBrokers(2))
+	_, err = RebalanceCluster(map[string]Topic{"a": {Assignment: Assignment{{1}, {}}}}, plainBrokers(2), DefaultOptions())
 	var invalid *InvalidTargetError
 	if want := "topic a: partition 1 has no replicas"; !errors.As(err, &invalid) || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
@@ -81,7 +81,7 @@ func TestRebalanceClusterWithOneHugeTopic(t *testing.T) {
 	for i := range 58 {
 		topics[fmt.Sprint("small-", i)] = Topic{Assignment: Assignment{{int32(1 + i%2)}}, Sizes: []int64{1e6}}
 	}
-	got, err := RebalanceCluster(topics, plainBrokers(3))
+	got, err := RebalanceCluster(topics, plainBrokers(3), DefaultOptions())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,7 +113,7 @@ func BenchmarkRebalanceCluster(b *testing.B) {
 		}
 		b.Run(fmt.Sprintf("topics on %d of 30 brokers", used), func(b *testing.B) {
 			for b.Loop() {
-				if _, err := RebalanceCluster(topics, brokers); err != nil {
+				if _, err := RebalanceCluster(topics, brokers, DefaultOptions()); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -29,9 +29,13 @@ type Assignment [][]int32
 
 // Clone returns a copy that shares no memory with the assignment.
 func (a Assignment) Clone() Assignment {
-	out := slices.Clone(a)
+	out, all := slices.Clone(a), slices.Concat(a...) // one array is faster to allocate and to scan
 	for p, replicas := range out {
-		out[p] = slices.Clone(replicas)
+		if n := len(replicas); n > 0 {
+			out[p], all = all[:n:n], all[n:]
+		} else {
+			out[p] = slices.Clone(replicas)
+		}
 	}
 	return out
 }
