@@ -129,7 +129,8 @@ func TestAccBalanceModule(t *testing.T) {
 	w.Run("-chdir=balance", "get").Succeeds()
 
 	before := readLoads(t, admin)
-	w.Run("-chdir=balance", "apply", "-auto-approve").Succeeds().Says("The cluster is not balanced")
+	w.Run("-chdir=balance", "apply", "-auto-approve").Succeeds().
+		Says("MiB of copies", "broker replicas leaders size", "0 B ->").SaysNot("not balanced")
 	after := readLoads(t, admin)
 	t.Logf("before: %v bytes, %v leaders; after: %v bytes, %v leaders, %d bytes copied", before.bytes, before.leaders, after.bytes, after.leaders, after.copiedSince(before))
 	expectEven(t, "bytes", after.bytes[:])
@@ -138,7 +139,7 @@ func TestAccBalanceModule(t *testing.T) {
 	if copied, missing := after.copiedSince(before), (before.bytes[0]+before.bytes[1]+before.bytes[2])*2/5; float64(copied) > 1.2*float64(missing) {
 		t.Errorf("%d bytes were copied, %d were missing", copied, missing)
 	}
-	w.Run("-chdir=balance", "plan", "-detailed-exitcode").Exits(cli.NoChanges).SaysNot("not balanced")
+	w.Run("-chdir=balance", "plan", "-detailed-exitcode").Exits(cli.NoChanges).SaysNot("Check block")
 
 	if err := cluster.Stop(t.Context(), 5); err != nil {
 		t.Fatal(err)
@@ -148,8 +149,15 @@ func TestAccBalanceModule(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	budget := after.bytes[1] / 2
+	emptying(fmt.Sprintf("[2]\nmax_bytes = %d", budget))
+	w.Run("-chdir=balance", "apply", "-auto-approve").Succeeds().Says("replicas remain: 2.")
+	if copied := readLoads(t, admin).copiedSince(after); copied == 0 || copied > budget {
+		t.Errorf("%d bytes were copied with max_bytes = %d", copied, budget)
+	}
+
 	emptying("[2]")
-	w.Run("-chdir=balance", "apply", "-auto-approve").Succeeds()
+	w.Run("-chdir=balance", "apply", "-auto-approve").Succeeds().SaysNot("replicas remain")
 	emptied := readLoads(t, admin)
 	t.Logf("broker 2 is empty: %v bytes, %v leaders, %d bytes copied", emptied.bytes, emptied.leaders, emptied.copiedSince(after))
 	for replica := range emptied.replicas {
