@@ -52,4 +52,9 @@ func TestPlanFailsIfThePlatformLacksTheRequest(t *testing.T) {
 		h.Requests.Imitate(platform)
 		h.Walk().PlanAction(name, nil).One(t).Expect(t, "support")
 	}
+
+	h := newHarness(t, testbed.Shared(t))
+	h.Requests.Imitate(testbed.EventHubs)
+	h.Walk().PlanAction(waitForReassignments, nil).One(t).Expect(t, "support", "ListPartitionReassignments")
+	h.Walk().PlanAction(unregisterBroker, values{"broker_id": absentBroker}).One(t).Expect(t, "support", "UnregisterBroker")
 }

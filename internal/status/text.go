@@ -11,8 +11,8 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 const (
@@ -67,7 +67,7 @@ func (r report) brokerTable(s screen) string {
 	for _, b := range r.Brokers {
 		size, sizeBar := "?", ""
 		if b.SizeBytes != nil {
-			size, sizeBar = reassign.Bytes(*b.SizeBytes), s.bar(*b.SizeBytes, mostBytes)
+			size, sizeBar = risk.Bytes(*b.SizeBytes), s.bar(*b.SizeBytes, mostBytes)
 		}
 		rows = append(rows, []string{
 			fmt.Sprint(b.ID), cmp.Or(b.Rack, "-"), stateText(s, b.State), fmt.Sprint(b.Replicas),
@@ -96,7 +96,7 @@ func (r report) moveTable(s screen) string {
 		bar, percent, left := "", "?", "?"
 		if m.CopiedBytes != nil {
 			copied, total := *m.CopiedBytes, *m.CopiedBytes+*m.RemainingBytes
-			bar, percent, left = s.bar(copied, total), fmt.Sprintf("%d%%", 100*copied/max(total, 1)), reassign.Bytes(total-copied)
+			bar, percent, left = s.bar(copied, total), fmt.Sprintf("%d%%", 100*copied/max(total, 1)), risk.Bytes(total-copied)
 		}
 
 		replicas := kafkaapi.Reassignment{Replicas: m.Replicas, Adding: m.Adding, Removing: m.Removing}
