@@ -87,7 +87,16 @@ func (p *operation) copiesText(ctx context.Context, c comparison, cost placement
 	if cost.UnknownSizes > 0 {
 		text += fmt.Sprintf(" and the data of %s of unknown size", shared.Count(cost.UnknownSizes, "partition"))
 	}
-	return text + ". " + p.duration(ctx, c, cost)
+	return text + ". " + p.duration(ctx, c, cost) + progressHint(cost.Bytes, p.run.Reassignment.ThrottleBytesPerSecond)
+}
+
+// progressHint returns a line that names the status command, or nothing if the copy is likely to end before
+// Terraform first prints "Still modifying".
+func progressHint(bytes, bytesPerSecond int64) string {
+	if bytes < 1<<30 && copyTime(bytes, bytesPerSecond) < 10*time.Second {
+		return ""
+	}
+	return "\nTo follow the progress, run: terraform-provider-kafka status -watch"
 }
 
 // duration describes how long copying takes with the provider's throttle.

@@ -12,6 +12,17 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
+func TestLongMoveNamesTheStatusCommand(t *testing.T) {
+	for _, tt := range []struct {
+		bytes, rate int64
+		want        bool
+	}{{1 << 20, 0, false}, {1 << 20, 1 << 20, false}, {1 << 20, 1 << 10, true}, {1 << 30, 0, true}} {
+		if got := progressHint(tt.bytes, tt.rate); strings.Contains(got, "status -watch") != tt.want {
+			t.Errorf("%d bytes at %d: %q", tt.bytes, tt.rate, got)
+		}
+	}
+}
+
 // The slowest broker in one direction determines the estimated time, at the rate that applies to
 // it. The text also has the rate in MB/s, because a value of ten bytes is often meant as ten
 // megabytes.
