@@ -124,8 +124,8 @@ func waitForReassignments(ctx context.Context, run *shared.Run, config waitConfi
 	defer cancel()
 
 	switch last, err := w.wait(limited, p); {
-	case errors.Is(err, context.DeadlineExceeded):
-		diags.AddError(waitFailure, fmt.Sprintf("Timed out after %s. %s Kafka continues to copy. "+
+	case err != nil && errors.Is(limited.Err(), context.DeadlineExceeded):
+		diags.AddError(waitFailure, fmt.Sprintf("Timed out after %s. %s Nothing was cancelled. "+
 			"Find the cause with terraform-provider-kafka status, or increase timeout.", config.timeout(), shared.Sentence(last)))
 	case err != nil:
 		diags.AddError(waitFailure, shared.Explain(err, ""))

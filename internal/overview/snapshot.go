@@ -4,6 +4,7 @@ package overview
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -40,7 +41,8 @@ func Read(ctx context.Context, kafka *kafkaapi.Client) (s Snapshot, err error) {
 		return s, err
 	}
 
-	limited, cancel := context.WithTimeout(ctx, logDirsTimeout)
+	hangs := fmt.Errorf("%w: no response within %s", kafkaapi.ErrBrokerUnavailable, logDirsTimeout)
+	limited, cancel := context.WithTimeoutCause(ctx, logDirsTimeout, hangs)
 	defer cancel()
 	s.At = time.Now()
 	s.LogDirs = kafka.DescribeAllReplicas(limited, s.LiveBrokers())

@@ -25,6 +25,7 @@ type report struct {
 	Progress          *overview.Progress   `json:"progress"`
 	UnderReplicated   []overview.Partition `json:"under_replicated_partitions"`
 	UnneededThrottles *throttle.Unneeded   `json:"unneeded_throttles"`
+	AllTopicsVisible  bool                 `json:"all_topics_visible"`
 	Warnings          []string             `json:"warnings"`
 }
 
@@ -78,6 +79,7 @@ func (from *reader) read(ctx context.Context) (report, error) {
 	if !errors.Is(from.hidden, kafkaapi.ErrNotAuthorized) {
 		from.hidden = from.kafka.CheckDescribesAllTopics(ctx, s.UnlistedTopics())
 	}
+	r.AllTopicsVisible = from.hidden == nil
 	r.warn("Topics may be missing from the counts and lists", from.hidden)
 
 	r.warn("Reassignments and throttles are unknown", s.MovingErr)
@@ -144,7 +146,7 @@ func brokersOf(s overview.Snapshot) []broker {
 
 func stateOf(live kafkaapi.BrokerLogDirs) string {
 	switch {
-	case errors.Is(live.Err, kafkaapi.ErrBrokerUnavailable), errors.Is(live.Err, context.DeadlineExceeded):
+	case errors.Is(live.Err, kafkaapi.ErrBrokerUnavailable):
 		return unreachable
 	case slices.ContainsFunc(live.Dirs, func(d kafkaapi.LogDir) bool { return d.Err != nil }):
 		return diskFailed

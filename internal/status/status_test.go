@@ -66,7 +66,7 @@ func TestTextInAPipe(t *testing.T) {
 	if strings.ContainsFunc(output, isSpecial) || text.LongestLineLen(output) > 80 {
 		t.Error("The output is not plain text of 80 columns")
 	}
-	for _, want := range []string{"40000  ########\n", "name-127 ", "25%  ##......  3.0 GiB\n", "1001,1002 +3", "offline-0", "and 6 more"} {
+	for _, want := range []string{"40000+  ########\n", "name-127 ", "25%  ##......  3.0 GiB\n", "1001,1002 +3", "offline-0", "and 6 more"} {
 		if !strings.Contains(output, want) {
 			t.Errorf("The output lacks %q", want)
 		}

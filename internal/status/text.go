@@ -39,10 +39,13 @@ func (r report) summary(s screen) string {
 		text += s.paragraph(accent, r.Progress.String())
 	}
 
-	if n := len(r.UnderReplicated); n > 0 {
+	switch n := len(r.UnderReplicated); {
+	case n > 0:
 		text += s.paragraph(bad, shared.Count(n, "under-replicated partition"))
-	} else {
+	case r.AllTopicsVisible:
 		text += s.paragraph(good, "No partition is under-replicated")
+	default:
+		text += s.paragraph(notice, "No visible partition is under-replicated")
 	}
 
 	if t := r.UnneededThrottles; t != nil && len(t.Topics)+len(t.Brokers) > 0 {
@@ -70,14 +73,22 @@ func (r report) brokerTable(s screen) string {
 			size, sizeBar = risk.Bytes(*b.SizeBytes), s.bar(*b.SizeBytes, mostBytes)
 		}
 		rows = append(rows, []string{
-			fmt.Sprint(b.ID), cmp.Or(b.Rack, "-"), stateText(s, b.State), fmt.Sprint(b.Replicas),
-			size, sizeBar, fmt.Sprint(b.Leaders), s.bar(int64(b.Leaders), mostLeaders),
+			fmt.Sprint(b.ID), cmp.Or(b.Rack, "-"), stateText(s, b.State), r.count(b.Replicas),
+			size, sizeBar, r.count(b.Leaders), s.bar(int64(b.Leaders), mostLeaders),
 		})
 	}
 	return s.table([]column{
 		{"BROKER", number}, {"RACK", name}, {"STATE", label}, {"REPLICAS", number},
 		{"SIZE", number}, {"", label}, {"LEADERS", number}, {"", label},
 	}, rows)
+}
+
+// count marks a number of partitions as a minimum if topics may be hidden, so that no broker seems empty.
+func (r report) count(n int) string {
+	if r.AllTopicsVisible {
+		return fmt.Sprint(n)
+	}
+	return fmt.Sprint(n, "+")
 }
 
 func stateText(s screen, state string) string {
