@@ -11,7 +11,9 @@ terraform {
   }
 }
 
-provider "kafka" {}
+provider "kafka" {
+  fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]
+}
 
 variable "topic_prefix" {
   description = "Prefix of the topic names."

@@ -23,5 +23,5 @@ func recording(transcript string) string {
 		text = strings.ReplaceAll("\n"+text, "\n    ", "\n") // see indent
 		screens = append(screens, terminalsvg.Screen{Title: s.title, Text: strings.TrimSpace(text), Still: s.title == stillStep})
 	}
-	return terminalsvg.Draw("make demo: Terraform creates topics on three Kafka brokers, detects drift, and rejects invalid values and deletion", screens)
+	return terminalsvg.Draw("make demo: Terraform creates topics on three Kafka brokers, detects drift, and rejects invalid values, data loss and deletion", screens)
 }

@@ -38,6 +38,7 @@ func (d *demo) story() []step {
 		{"Plan: only these two changes show as drift", d.planRepair},
 		{"Apply: the declared configs are restored", d.repair},
 		{"Plan an invalid value: the brokers reject it, and nothing is written", d.planInvalid},
+		{"Plan a shorter retention: it stops, because a group has unread records", d.planUnread},
 		{"Plan to delete the topics: they are protected", d.planDestroy},
 	}
 }
