@@ -31,8 +31,11 @@ func TestPatternDoesNotMakeAnInternalTopicDeletable(t *testing.T) {
 	b.Provider["deletable_topics"] = []string{"*", "__*"}
 	b.Walk().Plan(r, nil).Diagnostics.One(t).Expect(t, "protected from deletion")
 
+	b.Cluster.Commit(t, b.topic, b.Cluster.UniqueTopic(t, 1, 1), 0) // so that the topic exists and has records
 	b.Provider["deletable_topics"] = []string{"__consumer_offsets"}
-	b.Walk().Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "deletable_topics")
+	said := b.Walk().Plan(r, nil).Diagnostics
+	said.NoErrors(t)
+	said.Warning(t, "All records").Expect(t, "deletable_topics")
 }
 
 // Until the former resource is planned, the new one looks like a tainted one.

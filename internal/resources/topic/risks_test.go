@@ -5,6 +5,7 @@ package topic_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -205,6 +206,35 @@ func TestRisksNameGroupsOfEachProtocol(t *testing.T) {
 		fmt.Sprintf("Group %q (1 member) has not read 10 of them.", modern))
 	if u.Requests.Count(kmsg.ConsumerGroupDescribe.Int16()) == 0 {
 		t.Error("No group has the consumer protocol")
+	}
+}
+
+// Kafka 2.2 reads one group per request, and reports neither the states of groups nor permissions.
+func TestRisksWithOldRequestVersions(t *testing.T) {
+	u := newInUse(t)
+	u.Cluster.Commit(t, u.name, u.name, 10)
+
+	newest := map[kmsg.Key]int16{kmsg.ListOffsets: 5, kmsg.OffsetFetch: 5, kmsg.ListGroups: 2, kmsg.DescribeGroups: 2}
+	defer u.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
+		if _, ok := q.Body.(*kmsg.ApiVersionsRequest); !ok {
+			return testbed.Forward()
+		}
+		return testbed.EditAnswer(func(r kmsg.Response) {
+			offered := r.(*kmsg.ApiVersionsResponse)
+			offered.ApiKeys = slices.DeleteFunc(offered.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {
+				return k.ApiKey == kmsg.DescribeCluster.Int16()
+			})
+			for i, key := range offered.ApiKeys {
+				if version, ok := newest[kmsg.Key(key.ApiKey)]; ok {
+					offered.ApiKeys[i].MaxVersion = version
+				}
+			}
+		})
+	})()
+
+	u.plan("config", oneDay).Diagnostics.OneWarning(t).Expect(t, "up to 30 records", "(0 members) has not read 20")
+	if version := u.Requests.RequestsOf(kmsg.OffsetFetch.Int16())[0].Body.GetVersion(); version != 5 {
+		t.Errorf("OffsetFetch has version %d", version)
 	}
 }
 

@@ -151,7 +151,7 @@ func TestRenamedResourceIsToldToUseAMovedBlock(t *testing.T) {
 	former := b.Create(kafkaTopic, config)
 	w := b.Walk()
 	w.Refresh(former).None(t)
-	w.Plan(former, nil).Diagnostics.None(t)
+	w.Plan(former, nil).Diagnostics.OneWarning(t).Expect(t, "it has none now")
 	d := w.Plan(b.Resource(kafkaTopic), config).Diagnostics.One(t)
 	if d.Expect(t, "moved block"); d.Contains("import {") {
 		t.Errorf("The error suggests an import: %s", d)
@@ -229,7 +229,7 @@ func TestRecreatedTopicIsNotDeleted(t *testing.T) {
 	b := newBench(t)
 	r := b.Create(kafkaTopic, values{"name": b.topic, "deletion_protection": false})
 	p := b.Plan(r, nil)
-	p.Diagnostics.None(t)
+	p.Diagnostics.OneWarning(t).Expect(t, "it has none now")
 	if _, err := b.admin.DeleteTopics(t.Context(), b.topic); err != nil {
 		t.Fatal(err)
 	}

@@ -45,7 +45,8 @@ func TestImportedTopicGrowsAsPlanned(t *testing.T) {
 		t.Errorf("Two plans of one state differ:\n%v\n%v", again.After["assignment"], p.After["assignment"])
 	}
 	cost := warned(t, p.Diagnostics, "New replica assignment of topic")
-	mentions(t, cost, "copies 6 replicas, 18 MiB", "There is no throttle", "adds 9 partitions, so the topic has 12. Records with the same key", "0: [1] -> [1,", "broker 3: ")
+	mentions(t, cost, "copies 6 replicas, 18 MiB", "There is no throttle", "0: [1] -> [1,", "broker 3: ")
+	mentions(t, warned(t, p.Diagnostics, "Keys of topic"), "adds 9 partitions, so the topic has 12. Records with the same key")
 	if n := b.rec.Count(keyDescribeLogDirs); n == 0 {
 		t.Error("The plan did not read the sizes of the replicas")
 	}
