@@ -107,6 +107,7 @@ func createUnbalanced(t *testing.T, client *kgo.Client) {
 // TestAccBalanceModule balances a cluster with the module of the guide, and then empties a broker.
 func TestAccBalanceModule(t *testing.T) {
 	w := cli.New(t)
+	w.FailOnRisks()
 	cluster := testbed.Own(t, testbed.Options{Brokers: 5})
 	admin := cluster.Admin(t)
 	createUnbalanced(t, cluster.Client(t))
