@@ -295,6 +295,7 @@ func (c *cluster) balanceReplicas(a Assignment) {
 // list. Partitions for which kept is true only count as load.
 func (c *cluster) balanceLeaders(a Assignment, kept func(partition int) bool) {
 	b := newBalancer(c, make([]int, len(c.ids)), false)
+	b.partitions = make([]partition, 0, len(a))
 	for p, replicas := range a {
 		allowed := make(set, len(c.ids))
 		for _, id := range replicas {

@@ -59,12 +59,17 @@ func (l *leaderOrder) tolerable() Assignment {
 	return l.a
 }
 
-// shuffle changes which of the equally good handovers come first.
-func (l *leaderOrder) shuffle(seed uint64) {
-	key := func(p int) uint64 { return scramble(seed*golden + uint64(p)) }
-	for _, partitions := range l.partitions {
-		slices.SortFunc(partitions, func(x, y int) int { return cmp.Compare(key(x), key(y)) })
+// isAtLimit reports whether the limit of a topic keeps a broker from leading another of its partitions.
+func (l *leaderOrder) isAtLimit() bool {
+	for topic, partitions := range l.partitions {
+		isFull := func(b int32) bool { return l.counts[b][topic] >= l.limits[topic] }
+		for _, p := range partitions {
+			if slices.ContainsFunc(l.a[p][1:], isFull) {
+				return true
+			}
+		}
 	}
+	return false
 }
 
 func (l *leaderOrder) spreadTopics() {

@@ -22,7 +22,12 @@ func (p topicPartition) bytes() int64 { return max(p.size, 0) }
 
 // partitionsBySize returns the partitions of all topics, smallest first.
 func partitionsBySize(topics map[string]Topic) []topicPartition {
-	var list []topicPartition
+	total := 0
+	for _, topic := range topics {
+		total += len(topic.Assignment)
+	}
+
+	list := make([]topicPartition, 0, total)
 	for i, name := range slices.Sorted(maps.Keys(topics)) {
 		topic := topics[name]
 		for p := range topic.Assignment {

@@ -131,28 +131,7 @@ func (r *rebalancer) balance(a Assignment, repairs []repair) Assignment {
 		}
 		a, repairs = newLeaderOrder(r, next).even(), nil
 	}
-	return r.reorder(a)
-}
-
-// maxOrders limits the orders that reorder tries.
-const maxOrders = 32
-
-// reorder spreads the leaders of an assignment that needs no copies. In a cluster that cannot be even,
-// other leaders can make a move possible. It looks for leaders with which the next plan copies nothing.
-func (r *rebalancer) reorder(a Assignment) Assignment {
-	var next Assignment
-	for seed := range uint64(maxOrders) {
-		l := newLeaderOrder(r, a)
-		if seed > 0 {
-			l.shuffle(seed)
-		}
-
-		next = l.tolerable()
-		if next.Equal(a) || sameBrokers(next, r.evenLoads(next, bySize)) {
-			break
-		}
-	}
-	return next
+	return newLeaderOrder(r, a).tolerable()
 }
 
 // isBetter reports whether x spreads the topics better than y, at the same cost and with loads that are
@@ -209,6 +188,12 @@ func (r *rebalancer) evenLeaders(a Assignment, prefer preference) Assignment {
 	r.moveLeaders(next, prefer)
 	after := r.openLeaders(next)
 	if !r.isWorthwhile(before, after) || !r.isWorthwhile(withoutCopies, after) {
+		return a
+	}
+
+	// The limit of a topic can shift a leftover leader to a broker that can move it. That is no reason to copy.
+	withinOne := func(x, y int64) bool { return max(x-y, y-x) <= 1 }
+	if slices.EqualFunc(withoutCopies, after, withinOne) && newLeaderOrder(r, a).isAtLimit() {
 		return a
 	}
 	return next

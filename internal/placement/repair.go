@@ -22,7 +22,7 @@ func (r *rebalancer) findRepairs(a Assignment, mode RackMode) ([]repair, error) 
 		if len(a[i]) == 0 {
 			return nil, fmt.Errorf("topic %s: %w", p.topic, invalidTarget("partition %d has no replicas", p.number))
 		}
-		if p.keep {
+		if stay := r.mayStay(a[i]); p.keep || len(stay) == len(a[i]) && r.racksOf(stay) == min(len(stay), r.racks) {
 			continue
 		}
 

@@ -25,6 +25,7 @@ type replicaMover struct {
 
 	// counts are the replicas of each topic. They are nil if the mover chooses by size alone.
 	counts topicCounts
+	topics []int32 // of each partition; like sizes, a compact copy that is faster to search
 }
 
 // replicaTolerance is the fraction by which moves may take the number of a broker's replicas away from
@@ -33,7 +34,7 @@ const replicaTolerance = 0.1
 
 func newReplicaMover(r *rebalancer, a Assignment, prefer preference) *replicaMover {
 	m := &replicaMover{
-		r: r, a: a, sizes: make([]int64, len(a)),
+		r: r, a: a, sizes: make([]int64, len(a)), topics: make([]int32, len(a)),
 		bytes: r.bytesOf(a), replicas: r.replicasOf(a), leaders: r.leadersOf(a), partitions: make([][]int, len(r.ids)),
 	}
 	m.meanBytes, m.meanReplicas = average(only(r.accepts, m.bytes)), average(only(r.accepts, m.replicas))
@@ -42,7 +43,7 @@ func newReplicaMover(r *rebalancer, a Assignment, prefer preference) *replicaMov
 	}
 
 	for p, replicas := range a {
-		m.sizes[p] = r.list[p].size
+		m.sizes[p], m.topics[p] = r.list[p].size, int32(r.list[p].topicIndex)
 		if r.isPinned(p) {
 			continue
 		}
@@ -74,7 +75,12 @@ func (m *replicaMover) balance(load []int64, tolerance int64, move func(from, to
 	order := slices.Collect(m.r.accepts.members())
 	impossible := make([]bool, n*n)
 	next := func() bool {
-		slices.SortFunc(order, func(x, y int) int { return cmp.Or(cmp.Compare(load[x], load[y]), cmp.Compare(x, y)) })
+		slices.SortFunc(order, func(x, y int) int {
+			if load[x] == load[y] {
+				return x - y
+			}
+			return cmp.Compare(load[x], load[y])
+		})
 		for _, from := range slices.Backward(order) {
 			for _, to := range order {
 				if load[from]-load[to] <= tolerance {
@@ -197,7 +203,7 @@ func (m *replicaMover) mostCrowded(
 ) (best int, ok bool) {
 	most := int32(math.MinInt32)
 	for p := range partitions {
-		topic := m.r.list[p].topicIndex
+		topic := m.topics[p]
 		if surplus := m.counts[from][topic] - m.counts[to][topic]; surplus > most && eligible(p) && m.canMove(p, from, to) {
 			best, most, ok = p, surplus, true
 		}
@@ -208,11 +214,14 @@ func (m *replicaMover) mostCrowded(
 	return best, ok
 }
 
-// outwards returns elements on both sides of the index start, nearest first. Its steps grow, because a
-// broker can have thousands of partitions.
+// outwards returns elements on both sides of the index start, nearest first. In a long list its steps
+// grow, because a broker can have thousands of partitions.
 func outwards(list []int, start int) iter.Seq[int] {
 	return func(yield func(int) bool) {
-		for distance := 0; distance < len(list); distance += 1 + distance/16 {
+		for distance := 0; distance < len(list); distance++ {
+			if len(list) > 256 {
+				distance += distance / 2
+			}
 			for _, i := range [...]int{start - 1 - distance, start + distance} {
 				if i >= 0 && i < len(list) && !yield(list[i]) {
 					return
