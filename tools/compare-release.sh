@@ -11,6 +11,10 @@ if [ -n "$(git status --porcelain)" ]; then
   echo "Commit your changes first: the second build uses a clone." >&2
   exit 1
 fi
+if [ -z "$(git remote)" ]; then
+  echo "Run this in a clone: without a remote, GoReleaser ignores the commit and its time." >&2
+  exit 1
+fi
 temporary=$(mktemp -d)
 trap 'rm -rf "$temporary"' EXIT
 clone=$temporary/another/directory
