@@ -3,7 +3,6 @@
 package placement
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -86,18 +85,17 @@ type filler struct {
 // broker is in the rack with the fewest members. There it is the least crowded one, then the emptiest.
 func (f filler) place(p topicPartition, members []int) int {
 	perRack, best := f.r.perRack(members), -1
+	var lowest [5]int64
 	for b := range f.r.accepts.members() {
-		if slices.Contains(members, b) {
-			continue
+		count := int64(f.counts[b][p.topicIndex])
+		crowding := count
+		if f.prefer == bySize || p.size > 0 && f.bytes[b]+p.size > f.meanBytes {
+			crowding = math.MaxInt64 // the bytes decide between brokers that would be above the average
 		}
-		if best < 0 || cmp.Or(
-			cmp.Compare(perRack[f.r.rack[b]], perRack[f.r.rack[best]]),
-			cmp.Compare(f.crowding(p, b), f.crowding(p, best)),
-			cmp.Compare(f.bytes[b], f.bytes[best]),
-			cmp.Compare(f.replicas[b], f.replicas[best]),
-			cmp.Compare(f.counts[b][p.topicIndex], f.counts[best][p.topicIndex]),
-		) < 0 {
-			best = b
+
+		rank := [...]int64{int64(perRack[f.r.rack[b]]), crowding, f.bytes[b], f.replicas[b], count}
+		if (best < 0 || slices.Compare(rank[:], lowest[:]) < 0) && !slices.Contains(members, b) {
+			best, lowest = b, rank
 		}
 	}
 
@@ -105,13 +103,4 @@ func (f filler) place(p topicPartition, members []int) int {
 	f.replicas[best]++
 	f.counts[best][p.topicIndex]++
 	return best
-}
-
-// crowding returns the number of replicas that the broker has of the partition's topic. Brokers that
-// the replica would fill above the average are all equally crowded, so that their bytes decide.
-func (f filler) crowding(p topicPartition, broker int) int32 {
-	if f.prefer == bySize || p.size > 0 && f.bytes[broker]+p.size > f.meanBytes {
-		return math.MaxInt32
-	}
-	return f.counts[broker][p.topicIndex]
 }
