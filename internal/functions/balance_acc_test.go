@@ -131,7 +131,7 @@ func TestAccBalanceModule(t *testing.T) {
 
 	before := readLoads(t, admin)
 	w.Run("-chdir=balance", "apply", "-auto-approve").Succeeds().
-		Says("MiB of copies", "broker replicas leaders size", "0 B ->").SaysNot("not balanced")
+		Says("MiB of copies", "broker replicas leaders size", "MiB -> 2.").SaysNot("not balanced")
 	after := readLoads(t, admin)
 	t.Logf("before: %v bytes, %v leaders; after: %v bytes, %v leaders, %d bytes copied", before.bytes, before.leaders, after.bytes, after.leaders, after.copiedSince(before))
 	expectEven(t, "bytes", after.bytes[:])
