@@ -238,8 +238,9 @@ func TestBatcherWaitsForCallersThatComeBack(t *testing.T) {
 	for _, c := range []struct {
 		workers int
 		slow    time.Duration
-		want    int
-	}{{1, 0, 20}, {1, 50 * time.Millisecond, 11}, {2, time.Second, 39}, {2, 50 * time.Millisecond, 12}} {
+		// With two workers, some callers arrive at the moment at which one becomes free.
+		least, most int32
+	}{{1, 0, 20, 20}, {1, 50 * time.Millisecond, 11, 11}, {2, time.Second, 30, 40}, {2, 50 * time.Millisecond, 12, 12}} {
 		synctest.Test(t, func(t *testing.T) {
 			var batches atomic.Int32
 			b := &Batcher[int, int]{Doing: asking, Workers: c.workers, Slow: c.slow, Start: background, Send: func(_ context.Context, requests []int) []int {
@@ -258,8 +259,8 @@ func TestBatcherWaitsForCallersThatComeBack(t *testing.T) {
 			}
 			callers.Wait()
 			time.Sleep(time.Second) // until the worker has ended
-			if int(batches.Load()) != c.want {
-				t.Errorf("%d batches for 100 requests: %+v", batches.Load(), c)
+			if n := batches.Load(); n < c.least || n > c.most {
+				t.Errorf("%d batches for 100 requests: %+v", n, c)
 			}
 		})
 	}
