@@ -67,6 +67,13 @@ func (c *Client) Abilities() Abilities {
 	}
 }
 
+// CapsMinInSync reports whether a partition never needs more replicas in sync than it has. That came with
+// Kafka 3.7, like version 16 of Fetch. Call it after a request has succeeded.
+func (c *Client) CapsMinInSync() bool {
+	const apiFetch, version = 1, 16
+	return c.transport.Offers(apiFetch, version)
+}
+
 // ErrNotValidated means that the brokers did not check a change. It may be valid or not.
 var ErrNotValidated = errors.New("the brokers did not check the change")
 

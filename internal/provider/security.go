@@ -192,6 +192,7 @@ func (s saslBlock) settings(ctx context.Context, tls tlsBlock, diags *diag.Diagn
 		}
 	case mechanismMSK:
 		sasl.Mechanism, sasl.Tokens = kafkaapi.MechanismOAuthBearer, s.awsTokens(ctx, diags)
+		sasl.OutsideACLs = true
 		sasl.TokenFix = "Allow the IAM identity kafka-cluster:Connect on this cluster, and check that the AWS region is that of the cluster."
 	case gssapi:
 		sasl.Kerberos = s.kerberos(diags)

@@ -67,6 +67,8 @@ type Client struct {
 	// features and versions are those that the last new connection returned.
 	features atomic.Pointer[map[string]int16]
 	versions atomic.Pointer[map[int16]sarama.ApiVersionsResponseKey]
+	// origin is that of the last new connection.
+	origin atomic.Pointer[origin]
 
 	mu sync.Mutex
 	// pools has the connections by address.

@@ -241,27 +241,35 @@ func statusIn(challenge []byte) string {
 	return fmt.Sprintf("%s, scope %s", oneLine(rejection.Status), oneLine(rejection.Scope))
 }
 
-// claims are those of a JWT (RFC 7519) that may be why it was rejected. They are not verified.
+// claims are those of a JWT (RFC 7519) that name its user or may be why it was rejected. They are not verified.
 type claims struct {
 	Issuer    string          `json:"iss"`
 	Audience  json.RawMessage `json:"aud"`
 	Expires   float64         `json:"exp"`
 	NotBefore float64         `json:"nbf"`
 	IssuedAt  float64         `json:"iat"`
+
+	Subject       string `json:"sub"`
+	PreferredName string `json:"preferred_username"`
+	ClientID      string `json:"client_id"`
+}
+
+// claimsOf returns the claims of a token, and whether it is a JWT.
+func claimsOf(token string) (c claims, isJWT bool) {
+	parts := strings.Split(token, ".")
+	if len(parts) != 3 {
+		return c, false
+	}
+
+	payload, err := base64.RawURLEncoding.DecodeString(parts[1])
+	isJWT = err == nil && json.Unmarshal(payload, &c) == nil
+	return c, isJWT
 }
 
 // describeToken returns the claims of a token, empty if it is not a JWT.
 func describeToken(token string) string {
-	parts := strings.Split(token, ".")
-	if len(parts) != 3 {
-		return ""
-	}
-	payload, err := base64.RawURLEncoding.DecodeString(parts[1])
-	if err != nil {
-		return ""
-	}
-	var c claims
-	if json.Unmarshal(payload, &c) != nil {
+	c, isJWT := claimsOf(token)
+	if !isJWT {
 		return ""
 	}
 	text := fmt.Sprintf("it is of issuer %q for audience %s", c.Issuer, c.audience())

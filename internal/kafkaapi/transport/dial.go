@@ -35,6 +35,7 @@ func (c *Client) dial(ctx context.Context, address string) (net.Conn, *handshake
 		return nil, nil, err
 	}
 	if c.opts.TLS == nil {
+		c.origin.Store(&origin{address: tcp.LocalAddr()})
 		return tcp, nil, nil
 	}
 	h := &handshakeInfo{}
@@ -43,6 +44,7 @@ func (c *Client) dial(ctx context.Context, address string) (net.Conn, *handshake
 		_ = tcp.Close()
 		return nil, nil, c.explainTLS(ctx, address, h, err)
 	}
+	c.origin.Store(&origin{address: tcp.LocalAddr(), certificate: h.own})
 	return secured, h, nil
 }
 

@@ -39,6 +39,8 @@ type SASL struct {
 	Name string
 	// Kerberos has the credentials of GSSAPI.
 	Kerberos *Kerberos
+	// OutsideACLs says that Kafka's ACLs do not apply to the user, as with AWS IAM.
+	OutsideACLs bool
 }
 
 // Token is a token of OAUTHBEARER, with extensions (KIP-342).
