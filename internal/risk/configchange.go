@@ -25,10 +25,23 @@ type ConfigChange struct {
 	Was, Will Values
 	// Hidden are the keys whose values must not be shown.
 	Hidden []string
+
+	// Replication is needed if RaisesMinInSync says so.
+	Replication Replication
+	// Self and Address, at which Terraform reaches the broker, are needed for lockouts.
+	Self    Self
+	Address string
+	// listener is set by forListener.
+	listener listener
 }
 
 // name returns the name that a config of the table has in this change.
 func (c ConfigChange) name(key string) string {
+	if c.listener.name != "" {
+		if _, exists := c.Will[c.listener.prefix()+key]; exists {
+			return c.listener.prefix() + key
+		}
+	}
 	if c.OfBroker {
 		return BrokerKey(key)
 	}

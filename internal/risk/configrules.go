@@ -27,7 +27,40 @@ var configRules = []configRule{
 	{DataLoss, []string{remoteStorage, deletesRemote}, endOfTieredStorage},
 	{DataLoss, []string{uncleanElection}, uncleanLeaders},
 
-	// Rules that stop clients or brokers, or shut Terraform out.
+	{Outage, []string{MinInSync}, tooFewInSync},
+	indexSize.of(segmentIndexBytes),
+	segmentTime.of(segmentMs),
+	compactionTime.of(maxCompactionLag),
+	batchSize.of(maxMessageBytes),
+	batchSize.of(segmentBytes),
+	{Outage, []string{segmentBytes, maxMessageBytes}, batchAboveSegment},
+	recordSize.of("max.decompressed.message.bytes"),
+	recordAge.of(timestampBefore, timestampType),
+	recordAge.of(timestampDifference, timestampType),
+	clockSkew.of(timestampAfter, timestampType),
+
+	// Only brokers have these configs.
+	{Outage, []string{flushInterval}, negativeFlush},
+	{Outage, []string{brokerMinLag, brokerMaxLag}, crossedLags},
+	producerMemory.of("producer.id.expiration.ms"),
+	connectionCount.of(maxConnections),
+	connectionCount.of(connectionsPerIP),
+	connectionRate.of("max.connection.creation.rate"),
+	onListener(Outage, listenersKey, closedListener),
+	onListener(Outage, advertisedListeners, unadvertisedListener),
+	onListener(Outage, saslMechanisms, fewerMechanisms, "SASL_PLAINTEXT", "SASL_SSL"),
+	onListener(Outage, saslMechanisms, mechanismWithoutLogin, "SASL_PLAINTEXT", "SASL_SSL"),
+	onListener(Outage, clientAuth, requiredCertificate, "SSL", "SASL_SSL"),
+	onListener(Outage, clientAuth, ignoredCertificate, "SSL"),
+	onListener(Outage, tlsVersions, oldTLS, "SSL", "SASL_SSL"),
+
+	// These run for the listener that Terraform uses.
+	{Lockout, []string{connectionsPerIP, connectionsOfIPs}, ownAddressBlocked},
+	onListener(Lockout, listenersKey, closedListener),
+	onListener(Lockout, advertisedListeners, unadvertisedListener),
+	onListener(Lockout, saslMechanisms, ownMechanism, "SASL_PLAINTEXT", "SASL_SSL"),
+	onListener(Lockout, clientAuth, ownCertificate, "SSL", "SASL_SSL"),
+	onListener(Lockout, tlsVersions, oldTLS, "SSL", "SASL_SSL"),
 }
 
 // brokerKeys has the broker configs that topic configs inherit from, if their names differ.
@@ -50,6 +83,8 @@ var brokerKeys = map[string]string{
 	"segment.index.bytes":             "log.index.size.max.bytes",
 	"segment.jitter.ms":               "log.roll.jitter.ms",
 	"segment.ms":                      "log.roll.ms",
+
+	"message.timestamp.difference.max.ms": "log.message.timestamp.difference.max.ms",
 }
 
 // BrokerKey returns the name of the broker config that a topic config inherits from.
@@ -70,6 +105,8 @@ type Effect struct {
 	Reason string
 	// Harmless says that the values are fragile and work.
 	Harmless bool
+	// unchecked says that a fact is missing. Reason names it.
+	unchecked bool
 
 	// reach has the records that a rule about data loss concerns.
 	reach reach
@@ -92,7 +129,7 @@ func Keys(names ...Name) []string {
 // none does, a plan needs no facts.
 func Concerns(name Name, changed []string) bool {
 	isChanged := func(key string) bool {
-		return slices.Contains(changed, key) || slices.Contains(changed, BrokerKey(key))
+		return slices.ContainsFunc(changed, func(other string) bool { return withoutListener(other) == key || other == BrokerKey(key) })
 	}
 	return slices.ContainsFunc(configRules, func(rule configRule) bool {
 		return rule.risk == name && slices.ContainsFunc(rule.keys, isChanged)

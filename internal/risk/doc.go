@@ -11,5 +11,13 @@
 //	records.go       facts about records and groups, and counts from them
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go through its brokers
 //	keyorder.go      key_order
+//	outage.go        findings about configs that stop clients or brokers
+//	limits.go        rules: values that are too low
+//	insync.go        rules: min.insync.replicas and the replicas in sync
+//	startup.go       rules: values with which a broker does not start
+//	listeners.go     rules: listeners, and how clients log in
+//	quotas.go        rules: quotas
+//	acls.go          rules: ACLs, which authorizer.go reads as Kafka does
+//	self.go          Terraform as a client, and its own credential
 //	units.go         durations, sizes and counts for people
 package risk

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+)
+
+// MinInSync is the config with the number of replicas that a producer with acks=all needs.
+const MinInSync = "min.insync.replicas"
+
+// Replication has the partitions that a change of min.insync.replicas applies to.
+type Replication struct {
+	Partitions []ReplicaCount
+	// Capped says that a partition never needs more replicas in sync than it has, as since Kafka 3.7 (KAFKA-15583).
+	Capped bool
+	// Unread says why partitions are missing.
+	Unread string
+}
+
+// ReplicaCount has the number of replicas of a partition.
+type ReplicaCount struct {
+	Topic            string
+	Partition        int32
+	Replicas, InSync int64
+}
+
+// rejects reports whether a partition rejects producers with acks=all.
+func (r Replication) rejects(p ReplicaCount, minimum int64) bool {
+	if r.Capped {
+		minimum = min(minimum, p.Replicas)
+	}
+	return p.InSync < minimum
+}
+
+// RaisesMinInSync reports whether the rules need ConfigChange.Replication.
+func (c ConfigChange) RaisesMinInSync() bool {
+	was, will := c.minInSync()
+	return will > was
+}
+
+func (c ConfigChange) minInSync() (was, will int64) {
+	was, _ = configset.Integer(c.was(MinInSync))
+	will, _ = configset.Integer(c.will(MinInSync))
+	return max(was, 1), will
+}
+
+// tooFewInSync: a leader rejects producers with acks=all, their default, while too few replicas are in sync.
+func tooFewInSync(c ConfigChange) (Effect, bool) {
+	if !c.RaisesMinInSync() {
+		return valueUnknown, c.will(MinInSync) == Unknown
+	}
+
+	r := c.Replication
+	was, will := c.minInSync()
+	stopped := c.partitionsWith(func(p ReplicaCount) bool { return r.rejects(p, will) && !r.rejects(p, was) })
+	above := c.partitionsWith(func(p ReplicaCount) bool { return p.Replicas < will })
+	equal := c.partitionsWith(func(p ReplicaCount) bool { return p.Replicas == will })
+
+	switch {
+	case stopped != "":
+		return Effect{Reason: "Kafka rejects producers with acks=all (NOT_ENOUGH_REPLICAS), because " + stopped +
+			". Bring enough replicas in sync before you set this value."}, true
+	case r.Unread != "":
+		return Effect{Reason: r.Unread, unchecked: true}, true
+	case above != "":
+		return Effect{Harmless: true, Reason: "For a partition, this is above its replica count: " + above +
+			". Producers with acks=all fail while one replica is down or a new one is copied."}, true
+	default:
+		return Effect{Harmless: true, Reason: "This equals the replica count: " + equal + ". " + restartStopsProducers}, equal != ""
+	}
+}
+
+const restartStopsProducers = "The restart of one broker stops producers with acks=all."
+
+// partitionsWith describes the first partitions that match. For a broker, it takes one of each topic.
+func (c ConfigChange) partitionsWith(matches func(ReplicaCount) bool) string {
+	const shown = 5
+	found := slices.DeleteFunc(slices.Clone(c.Replication.Partitions), func(p ReplicaCount) bool { return !matches(p) })
+	total := len(found)
+	if c.OfBroker {
+		found = slices.CompactFunc(found, func(a, b ReplicaCount) bool { return a.Topic == b.Topic })
+	}
+
+	var texts []string
+	for _, p := range found[:min(shown, len(found))] {
+		text := fmt.Sprintf("partition %d", p.Partition)
+		if c.OfBroker {
+			text += fmt.Sprintf(" of topic %q", p.Topic)
+		}
+		texts = append(texts, fmt.Sprintf("%s has %s (%d in sync)", text, Count(p.Replicas, "replica"), p.InSync))
+	}
+
+	if more := total - len(texts); more > 0 {
+		texts = append(texts, "and the same holds for "+Count(int64(more), "more partition"))
+	}
+	return strings.Join(texts, ", ")
+}
+
+// Copy judges a partition that gets a new replica. A reassignment lifts the cap of Replication at its start,
+// before the new replica is in sync.
+func Copy(p ReplicaCount, minimum int64) []Finding {
+	if p.Replicas >= minimum {
+		return nil
+	}
+	return []Finding{Harm(Outage, p.Topic, fmt.Sprintf("Producers to topic %q will fail during the copy", p.Topic),
+		fmt.Sprintf("min.insync.replicas is %d, but partition %d has %s. Until its new replica is complete, Kafka rejects "+
+			"producers with acks=all (NOT_ENOUGH_REPLICAS), and consumers get no new records. To avoid this, set "+
+			"min.insync.replicas = %d until the copy is complete.", minimum, p.Partition, Count(p.Replicas, "replica"), p.Replicas))}
+}
+
+// FewerReplicas judges a partition that loses replicas and keeps at least the minimum. That stops no producer now,
+// because Kafka removes replicas only when all that stay are in sync.
+func FewerReplicas(p ReplicaCount, minimum int64) []Finding {
+	if p.Replicas != minimum || minimum == 1 {
+		return nil
+	}
+	return []Finding{Note(fmt.Sprintf("Topic %q: partition %d keeps %s, which equals min.insync.replicas. %s",
+		p.Topic, p.Partition, Count(p.Replicas, "replica"), restartStopsProducers))}
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// valueUnknown is the effect of a value that could do harm.
+var valueUnknown = Effect{Reason: "The new value is not known until the apply.", unchecked: true}
+
+// worstCase has values of a topic with which a change of other configs is most likely to matter. The size is the
+// default of socket.request.max.bytes.
+var worstCase = Values{cleanupPolicy: "compact", maxMessageBytes: "104857600", timestampBefore: "0"}
+
+// MayStopTopic reports whether a change of a topic's configs needs facts for the rules about outages. Ordinary
+// values need none.
+func MayStopTopic(set map[string]string, reset []string) bool {
+	c := ConfigChange{Was: maps.Clone(worstCase), Will: maps.Clone(worstCase)}
+	for key, value := range set {
+		delete(c.Was, key)
+		c.Will[key] = strings.TrimSpace(value)
+	}
+	return Concerns(Outage, reset) || c.RaisesMinInSync() || len(c.Effects(Outage)) > 0
+}
+
+// TopicOutage judges a change of a topic's configs, or those of a new topic.
+func TopicOutage(topic string, c ConfigChange) []Finding {
+	return interruptions(Outage, topic, fmt.Sprintf("topic %q", topic), c.Effects(Outage))
+}
+
+// BrokerOutage judges a change of the configs of a broker, or of the cluster default, for outages and lockouts. It gets
+// one change for each broker. title names the entity in messages.
+func BrokerOutage(object, title string, changes []ConfigChange) []Finding {
+	var outages, lockouts []Effect
+	for _, c := range changes {
+		outages = append(outages, c.Effects(Outage)...)
+
+		for _, l := range c.listeners() {
+			view := c.forListener(l)
+			outages = append(outages, view.Effects(Outage)...)
+			if l.isOwn {
+				lockouts = append(lockouts, view.Effects(Lockout)...)
+			}
+		}
+	}
+	return append(interruptions(Outage, object, title, outages), interruptions(Lockout, object, title, lockouts)...)
+}
+
+// ConfigsNotRead returns the finding for a change of configs whose present values could not be read.
+func ConfigsNotRead(name Name, object, title, reason string) Finding {
+	if name == Lockout {
+		return NotChecked(name, object, "whether the configs of "+title+" lock Terraform out", reason)
+	}
+	return NotChecked(name, object, "whether the configs of "+title+" stop clients or brokers", reason)
+}
+
+// interruptions joins the effects on one object: one finding for those that do harm, one for those that were not
+// checked, and one note.
+func interruptions(name Name, object, title string, effects []Effect) []Finding {
+	text := func(harmless, unchecked bool) string {
+		var lines []string
+		for _, e := range effects {
+			line := e.Difference + ". " + e.Reason
+			if e.Harmless == harmless && e.unchecked == unchecked && !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+		return strings.Join(lines, "\n")
+	}
+
+	var findings []Finding
+	switch harm := text(false, false); {
+	case harm == "":
+	case name == Lockout:
+		findings = append(findings, Harm(name, object, fmt.Sprintf("Configs of %s will lock Terraform out", title), harm))
+	default:
+		findings = append(findings, Harm(name, object, fmt.Sprintf("Configs of %s will cause an outage", title), harm))
+	}
+
+	if unchecked := text(false, true); unchecked != "" {
+		findings = append(findings, ConfigsNotRead(name, object, title, unchecked))
+	}
+	if notes := text(true, false); notes != "" {
+		findings = append(findings, Note(fmt.Sprintf("For %s, %s", title, notes)))
+	}
+	return findings
+}
