@@ -4,6 +4,7 @@
 //
 //	resource.go         the schema, the plan, and the requests
 //	rules.go            which ACLs Kafka rejects, and which have no effect
+//	lockout.go          the facts for the risk lockout
 //	datasource_acls.go  the data source kafka_acls
 //	list.go             the list resource
 package acl
@@ -158,9 +159,10 @@ func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequ
 		`"User:alice|*|Read|Allow|Topic|orders|Literal".`, req, resp)
 }
 
-// ModifyPlan plans the id and rejects an ACL that another resource declares.
+// ModifyPlan plans the id, rejects an ACL that another resource declares, and reports lockouts.
 func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) {
-	if _, plan, state, ok := r.Planned(ctx, req, resp); ok {
+	_, plan, state, ok := r.Planned(ctx, req, resp)
+	if ok {
 		plan.ID = plan.id(ctx)
 		r.ClaimAndSetPlan(ctx, plan.ID, plan, state, req, resp)
 		if resp.Diagnostics.HasError() {
@@ -176,6 +178,15 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 			resp.Diagnostics.Append(rangeHasNoEffect(host))
 		}
 	}
+	if resp.Diagnostics.HasError() {
+		return
+	}
+
+	before, after := state.acl(), plan.acl()
+	if req.State.Raw.IsNull() && r.Run.Managed(key(after)).IsInState() {
+		before, after = after, kafkaapi.ACL{} // Terraform replaces the resource, and deletes the ACL first
+	}
+	resp.Diagnostics.Append(checkLockout(ctx, r.Run, before, after)...)
 }
 
 // kind has the requests for ACLs.

@@ -88,5 +88,5 @@ func ownValues(topic kafkaapi.EntityConfigs) risk.Values {
 }
 
 func lossNotChecked(planned configs.Planned, reason string) risk.Finding {
-	return risk.LossNotChecked("broker/"+cmp.Or(planned.Entity.Name, configs.DefaultName), planned.Entity.String(), reason)
+	return risk.LossNotChecked(objectOf(planned), planned.Entity.String(), reason)
 }

@@ -16,6 +16,7 @@ func TestStoppedBrokerDoesNotBlockOthers(t *testing.T) {
 	h := newHarnessOn(t, cluster)
 	one, two, def := ofBroker(1, configs{"log.segment.delete.delay.ms": "86400000"}), ofBroker(2, configs{"log.segment.delete.delay.ms": "3600000"}), ofDefault(configs{"log.segment.bytes": "104857600"})
 	r1, r2, rd := h.Create(typeName, one), h.Create(typeName, two), h.Create(typeName, def)
+	topic := cluster.UniqueTopic(t, 1, 3)
 	if err := cluster.Stop(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}
@@ -35,6 +36,7 @@ func TestStoppedBrokerDoesNotBlockOthers(t *testing.T) {
 		tf.Empty(r1, one)
 		tf.Empty(rd, def)
 	})
+	t.Run("min.insync.replicas", func(t *testing.T) { checkMinInSyncAboveThoseInSync(t, h.For(t), topic) })
 	t.Run("others change", func(t *testing.T) {
 		tf := h.For(t)
 		one["config"], def["config"] = configs{"log.segment.delete.delay.ms": "86400001"}, configs{"log.segment.bytes": "104857601"}

@@ -40,11 +40,12 @@ func (r rules) Unmanaged(ctx context.Context, entity kafkaapi.Entity) (configset
 }
 
 // Inspect finds mistyped keys and secrets in the open, which a broker would store, and warns where
-// a broker hides a cluster default and where brokers delete more than before.
+// a broker hides a cluster default. It also reports the risks of the change.
 func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagnostics {
 	onlyRisks := planned.Destroys || planned.Incomplete
 	mayLose := r.Run.ChecksRisks() && risk.Concerns(risk.DataLoss, planned.Change.Keys())
-	if onlyRisks && !mayLose {
+	mayStop := r.Run.ChecksRisks() && concernsOutage(planned)
+	if onlyRisks && !mayLose && !mayStop {
 		return nil
 	}
 
@@ -59,8 +60,15 @@ func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagno
 		diags.Append(shadows(planned, brokers)...)
 	}
 
-	if mayLose && !diags.HasError() {
+	if diags.HasError() {
+		return diags
+	}
+
+	if mayLose {
 		diags.Append(r.Run.Report(r.dataLoss(ctx, planned, brokers, err)...)...)
+	}
+	if mayStop {
+		diags.Append(r.Run.Report(r.outage(ctx, planned, brokers, err)...)...)
 	}
 	return diags
 }

@@ -208,6 +208,9 @@ func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequ
 // validate the change.
 func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) {
 	config, plan, state, ok := r.Planned(ctx, req, resp)
+	if req.Plan.Raw.IsNull() && !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(r.checkRisks(ctx, plan, state)...)
+	}
 	if !ok {
 		return
 	}
@@ -222,6 +225,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	r.ClaimAndSetPlan(ctx, plan.ID, plan, state, req, resp)
 	if known && !plan.ID.IsUnknown() && r.Run.Kafka != nil && !resp.Diagnostics.HasError() {
 		r.check(ctx, plan, state, &resp.Diagnostics)
+	}
+	if !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(r.checkRisks(ctx, plan, state)...)
 	}
 }
 

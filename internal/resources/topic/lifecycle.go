@@ -113,6 +113,10 @@ func (p *lifecycle) PlanCreate(ctx context.Context, t declaredTopic, replicas as
 	replicas.Creates = true
 	planned, more := p.Replicas.Plan(ctx, replicas)
 	diags.Append(more...)
+	if replicas.Topic == "" {
+		factor := int(t.Replicas.ReplicationFactor.ValueInt32())
+		diags.Append(configs.CheckNewTopic(ctx, p.Run, configs.UnknownName, t.Request().Config, nil, factor)...)
+	}
 	if replicas.Topic == "" || diags.HasError() {
 		return planned, diags
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared/assignment"
@@ -65,11 +64,12 @@ func (p *lifecycle) validate(ctx context.Context, t declaredTopic, replaced form
 	if known {
 		diags.Append(configs.WarnDropped(t.Name, declared, planned.Configs)...)
 	}
-	minimum, _ := configset.Integer(planned.Configs[configs.MinInSyncReplicas])
-	if planned.ReplicationFactor > 0 && minimum > int64(planned.ReplicationFactor) {
-		diags.Append(configs.BelowMinInSync(t.Name, int(minimum), 0, int(planned.ReplicationFactor)))
+
+	replicas := max(int(planned.ReplicationFactor), int(t.Replicas.ReplicationFactor.ValueInt32()))
+	if len(planned.Assignment) > 0 {
+		replicas = len(planned.Assignment[0])
 	}
-	return diags
+	return append(diags, configs.CheckNewTopic(ctx, p.Run, t.Name, t.Request().Config, planned.Configs, replicas)...)
 }
 
 // standInName returns an unused name for the validation of a replacement, because Kafka rejects the name of a topic

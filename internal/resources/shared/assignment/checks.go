@@ -18,6 +18,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // The checks that skip_checks can name.
@@ -213,11 +214,9 @@ func readMinInSync(ctx context.Context, kafka Kafka, topic string) (int, error) 
 	return n, response.Err
 }
 
-// warnOfMinInSync warns if producers with acks=all fail while replicas are copied. Since Kafka 3.7, a partition
-// never needs more replicas in sync than it has. But a reassignment raises that number at its start, before the
-// new replicas are in sync (KAFKA-15583).
+// warnOfMinInSync reports if producers with acks=all fail while replicas are copied, or with one replica less.
 func (p *operation) warnOfMinInSync(ctx context.Context, c comparison) {
-	if slices.Contains(p.declared.skipChecks, checkMinInSync) {
+	if slices.Contains(p.declared.skipChecks, checkMinInSync) || !p.run.ChecksRisks() {
 		return
 	}
 	fewest, at := math.MaxInt, 0
@@ -233,15 +232,22 @@ func (p *operation) warnOfMinInSync(ctx context.Context, c comparison) {
 	if p.MinInSync > 0 {
 		minimum = min(minimum, p.MinInSync) // apply writes a lower one before it copies replicas
 	}
-	switch {
-	case err != nil:
-		p.warnOnce("min.insync.replicas is not compared", explain(err)+" If a partition has fewer replicas than min.insync.replicas, producers "+
-			"with acks=all can fail. To skip this check, add \""+checkMinInSync+"\" to skip_checks.")
-	case fewest < minimum:
-		p.diags.AddWarning(fmt.Sprintf("Producers to topic %q will fail during the copy", p.Topic),
-			fmt.Sprintf("min.insync.replicas is %d, but partition %d has %s. Until its new replica is complete, Kafka rejects producers with acks=all (NOT_ENOUGH_REPLICAS), "+
-				"and consumers get no new records. To avoid this, set min.insync.replicas = %d until the copy is complete.", minimum, at, shared.Count(fewest, "replica"), fewest))
+
+	if err != nil {
+		question := fmt.Sprintf("whether topic %q has enough replicas for its min.insync.replicas", p.Topic)
+		reason := fmt.Sprintf("%s To skip this check, add %q to skip_checks.", explain(err), checkMinInSync)
+		p.diags.Append(p.run.Report(risk.NotChecked(risk.Outage, p.Topic, question, reason))...)
+		return
 	}
+
+	count := func(partition, replicas int) risk.ReplicaCount {
+		return risk.ReplicaCount{Topic: p.Topic, Partition: int32(partition), Replicas: int64(replicas)}
+	}
+	findings := risk.Copy(count(at, fewest), int64(minimum))
+	if shrunk := c.fewerReplicas(c.minInSync + 1); len(shrunk) > 0 && shrunk[0] < len(c.target) {
+		findings = append(findings, risk.FewerReplicas(count(shrunk[0], len(c.wanted[shrunk[0]])), int64(c.minInSync))...)
+	}
+	p.diags.Append(p.run.Report(findings...)...)
 }
 
 // changed returns the partitions, ascending, that are added or get other replicas.

@@ -20,6 +20,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 const (
@@ -152,7 +153,7 @@ func (f Fields) Declared() (declared map[string]string, known bool) {
 }
 
 // MinInSyncReplicas is the number of replicas that a produce request with acks=all needs.
-const MinInSyncReplicas = "min.insync.replicas"
+const MinInSyncReplicas = risk.MinInSync
 
 // MinInSync returns the declared min.insync.replicas, 0 if there is none.
 func (f Fields) MinInSync() int {
@@ -170,13 +171,6 @@ func (f Fields) WithMinInSyncOf(others Fields) Fields {
 	}
 	f.Config = mapValue(all)
 	return f
-}
-
-// BelowMinInSync returns the warning that a partition has fewer replicas than min.insync.replicas.
-func BelowMinInSync(topic string, minimum int, partition int32, replicas int) diag.Diagnostic {
-	return diag.NewWarningDiagnostic(fmt.Sprintf("min.insync.replicas of topic %q is above its replica count", topic),
-		fmt.Sprintf("min.insync.replicas = %d, but partition %d has %s. Before Kafka 3.7, producers with acks=all then fail (NOT_ENOUGH_REPLICAS). "+
-			"Since Kafka 3.7, they fail only while a new replica is copied. Lower min.insync.replicas, or apply a higher replication factor before this change.", minimum, partition, shared.Count(replicas, "replica")))
 }
 
 // wholeKnown reports whether every declared name and value is known: half a set cannot be checked,

@@ -19,7 +19,7 @@ import (
 // Call it once for a topic, because a prefetched response serves one call.
 func TopicChange(ctx context.Context, run *shared.Run, planned Planned) (risk.ConfigChange, error) {
 	options := kafkaapi.DescribeConfigsOptions{Synonyms: true}
-	if !risk.Concerns(risk.Outage, planned.Change.Keys()) {
+	if !planned.mayStopTopic() {
 		options.Keys = risk.Keys(risk.DataLoss) // brokers describe a few configs much faster than all
 	}
 	described := run.Kafka.PrefetchedConfigs(ctx, planned.Entity, options)

@@ -200,6 +200,7 @@ func (o *operation) checkCreate(ctx context.Context) {
 	current := o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, kafkaapi.DescribeConfigsOptions{})
 	switch {
 	case isMissing(current.Err): // another resource may create the topic in the same apply
+		o.diags.Append(CheckNewTopic(ctx, o.Run, o.Entity.Name, o.Config, nil, 0)...)
 		declared := o.Config.desired().Values()
 		if len(declared) == 0 || !o.Config.wholeKnown() || !o.Run.ValidatesPlan() {
 			return

@@ -7,7 +7,6 @@ import (
 	"errors"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-log/tflog"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -26,38 +25,14 @@ func (topicRules) Unmanaged(context.Context, kafkaapi.Entity) (configset.Unmanag
 	return configset.Unmanaged{Keys: kafkaapi.ThrottledReplicasKeys()}, nil
 }
 
-// Inspect warns of data that a change may delete, and of a min.insync.replicas above the replica count.
+// Inspect reports the risks of a change.
 func (r topicRules) Inspect(ctx context.Context, planned Planned) diag.Diagnostics {
-	diags := r.Run.Report(r.risks(ctx, planned)...)
-	if text, ok := planned.Change.Set[MinInSyncReplicas]; ok {
-		diags.Append(r.tooFewReplicas(ctx, planned, text)...)
-	}
-	return diags
-}
-
-// tooFewReplicas warns if a partition has fewer replicas than min.insync.replicas.
-func (r topicRules) tooFewReplicas(ctx context.Context, planned Planned, minimum string) diag.Diagnostics {
-	wanted, isNumber := configset.Integer(minimum)
-	if !isNumber || wanted <= 1 {
-		return nil // brokers reject text that is not a number, and every partition has one replica
-	}
-	topic := planned.Entity.Name
-	description := r.Run.Kafka.DescribeTopics(ctx, []string{topic})[0]
-	if description.Err != nil {
-		tflog.Debug(ctx, "replica count not known", map[string]any{"topic": topic, "error": description.Err.Error()})
-		return nil
-	}
-	for _, partition := range description.Partitions {
-		if replicas := max(len(partition.Replicas), planned.Replicas); int64(replicas) < wanted {
-			return diag.Diagnostics{BelowMinInSync(topic, int(wanted), partition.Partition, replicas)}
-		}
-	}
-	return nil
+	return r.Run.Report(r.risks(ctx, planned)...)
 }
 
 // risks reads the configs of the topic if a rule concerns the change, and judges it.
 func (r topicRules) risks(ctx context.Context, planned Planned) []risk.Finding {
-	if !r.Run.ChecksRisks() || !risk.Concerns(risk.DataLoss, planned.Change.Keys()) {
+	if !r.Run.ChecksRisks() || !risk.Concerns(risk.DataLoss, planned.Change.Keys()) && !planned.mayStopTopic() {
 		return nil
 	}
 
@@ -65,7 +40,7 @@ func (r topicRules) risks(ctx context.Context, planned Planned) []risk.Finding {
 	if errors.Is(err, kafkaapi.ErrUnknownTopic) {
 		return nil
 	}
-	return r.dataLoss(ctx, planned, change, err)
+	return append(r.dataLoss(ctx, planned, change, err), r.outage(ctx, planned, change, err)...)
 }
 
 // dataLoss judges the records that the change lets Kafka delete. err is why the configs could not be read.

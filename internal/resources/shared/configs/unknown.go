@@ -14,6 +14,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
+// UnknownName is the object of a risk if the plan does not know the name of the topic or the broker.
+const UnknownName = "(unknown)"
+
 // hasRisks reports whether package risk has rules for the configs of an entity.
 func hasRisks(entity kafkaapi.Entity) bool {
 	return entity.Type == kafkaapi.EntityTopic || entity.Type == kafkaapi.EntityBroker
@@ -48,6 +51,7 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 
 	current := o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, kafkaapi.DescribeConfigsOptions{})
 	if isMissing(current.Err) {
+		o.diags.Append(CheckNewTopic(ctx, o.Run, o.Entity.Name, o.Config, nil, 0)...)
 		return
 	}
 
@@ -90,10 +94,22 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 func (p *Part) planUnknownEntity(r Request) diag.Diagnostics {
 	keys := append(r.Config.desired().Keys(), r.Config.unknownKeys(r.Entity)...)
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
-	if !p.Run.ChecksRisks() || !hasRisks(r.Entity) && !isBroker || !risk.Concerns(risk.DataLoss, keys) {
+	if !p.Run.ChecksRisks() || !hasRisks(r.Entity) && !isBroker {
 		return nil
 	}
 
-	return p.Run.Report(risk.LossNotChecked("(unknown)", "this resource",
-		"its topic or broker is not known until the apply. Use a name that is known at plan.")).Errors()
+	const reason = "its topic or broker is not known until the apply. Use a name that is known at plan."
+	var findings []risk.Finding
+	if risk.Concerns(risk.DataLoss, keys) {
+		findings = append(findings, risk.LossNotChecked(UnknownName, "this resource", reason))
+	}
+
+	mayStop := isBroker || r.Config.Config.IsUnknown() || risk.MayStopTopic(declaredOrUnknown(r.Config), nil)
+	if mayStop && risk.Concerns(risk.Outage, keys) {
+		findings = append(findings, risk.ConfigsNotRead(risk.Outage, UnknownName, "this resource", reason))
+	}
+	if isBroker && risk.Concerns(risk.Lockout, keys) {
+		findings = append(findings, risk.ConfigsNotRead(risk.Lockout, UnknownName, "this resource", reason))
+	}
+	return p.Run.Report(findings...).Errors()
 }

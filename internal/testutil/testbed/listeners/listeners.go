@@ -103,7 +103,7 @@ func Start(t testing.TB, brokers int) *Environment {
 	}
 	one := &testbed.SASL{Mechanisms: []string{testbed.ScramSHA512}, Users: all.Users}
 	now := time.Now()
-	d.Cluster = testbed.Own(t, testbed.Options{Brokers: brokers, Listeners: append(d.kerberos(t), []testbed.Listener{
+	options := testbed.Options{Brokers: brokers, Listeners: append(d.kerberos(t), []testbed.Listener{
 		{Name: TLS, Protocol: "SSL", Properties: store(d.Authority, certs.Request{}, nil)},
 		{Name: MutualTLS, Protocol: "SSL", Properties: store(d.Authority, certs.Request{}, mutual)},
 		{Name: SASL, Protocol: "SASL_PLAINTEXT", SASL: all, Properties: func(int) map[string]string { return session }},
@@ -113,7 +113,11 @@ func Start(t testing.TB, brokers int) *Environment {
 		{Name: NotYet, Protocol: "SSL", Properties: store(d.Authority, certs.Request{NotBefore: now.Add(24 * time.Hour), NotAfter: now.Add(48 * time.Hour)}, nil)},
 		{Name: OtherHost, Protocol: "SSL", Properties: store(d.Authority, certs.Request{CommonName: OtherName, Names: []string{OtherName}}, nil)},
 		{Name: Stranger, Protocol: "SSL", Properties: store(d.Other, certs.Request{}, nil)},
-	}...)})
+	}...)}
+
+	// Every user may do everything until a test adds an ACL.
+	options.Authorizer, options.ServerProperties = true, map[string]string{"allow.everyone.if.no.acl.found": "true"}
+	d.Cluster = testbed.Own(t, options)
 	return d
 }
 

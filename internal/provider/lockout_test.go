@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package provider_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
+)
+
+// With each kind of login, the provider names the principal whose ACLs the brokers apply to it.
+func (h *secured) knowsItsPrincipal(t *testing.T) {
+	clearEnvironment(t)
+	type login struct {
+		user  string
+		block values
+	}
+	tls := values{"ca_certificate": string(h.Authority.PEM())}
+	logins := map[string]login{
+		listeners.MutualTLS: {"CN=terraform", values{"tls": tls.With("client_certificate", string(h.Client.CertificatePEM())).
+			With("client_key", h.encryptedKey(t)).With("client_key_passphrase", passphrase)}},
+		listeners.SecureSASL: {listeners.ClientID, values{"tls": tls, "sasl": values{"mechanism": "OAUTHBEARER", "oauthbearer": h.grant()}}},
+	}
+	if h.KDC != nil {
+		cache, err := h.KDC.Ticket(t.Context(), listeners.User)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv("KRB5CCNAME", "FILE:"+cache)
+		gssapi := values{"mechanism": "GSSAPI", "gssapi": values{"krb5_config_path": h.KDC.Config()}}
+		logins[listeners.Kerberos] = login{listeners.User, values{"sasl": gssapi}}
+	}
+
+	for listener, l := range logins {
+		topic := h.UniqueTopic(t, 1, 1)
+		h.Grant(t, "*", fmt.Sprintf("ALL on Topic %q", topic))
+		tf := h.terraform(t, l.block.With("bootstrap_servers", h.Servers(t, listener)))
+		denial := accessOf(l.user)["kafka_acl"].With("resource_name", topic).With("acl_operation", "All").With("acl_permission_type", "Deny")
+
+		tf.Apply(tf.Resource("kafka_acl"), denial).Expect(t, "Risk: lockout:user/"+l.user)
+		tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": topic}).Diagnostics.One(t).Expect(t, "TOPIC_AUTHORIZATION_FAILED")
+	}
+}
+
+// The brokers have allow.everyone.if.no.acl.found=true.
+func (h *secured) warnsOfTheFirstACL(t *testing.T) {
+	clearEnvironment(t)
+	tf := h.terraform(t, values{
+		"bootstrap_servers": h.Servers(t, listeners.SASL),
+		"sasl":              values{"mechanism": "SCRAM-SHA-256", "username": listeners.User, "password": listeners.Password},
+	})
+	topic, acl := h.UniqueTopic(t, 1, 1), accessOf("monitor")["kafka_acl"].With("acl_operation", "Describe")
+
+	tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", "Cluster").With("resource_name", "kafka-cluster")).
+		Diagnostics.OneWarning(t).Expect(t, "first ACL", "Risk: lockout:first-acl/cluster/kafka-cluster")
+	for _, unused := range []string{"Topic", "Group"} {
+		tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", unused)).Diagnostics.OneWarning(t).Expect(t, "no harm now")
+	}
+
+	acl["resource_name"] = topic
+	tf.Apply(tf.Resource("kafka_acl"), acl).Expect(t, "Risk: lockout:first-acl/topic/"+topic)
+	tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": topic}).Diagnostics.One(t).Expect(t, "TOPIC_AUTHORIZATION_FAILED")
+	tf.Plan(tf.Resource("kafka_acl"), acl.With("acl_operation", "Read")).Diagnostics.None(t)
+}

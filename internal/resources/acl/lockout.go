@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package acl
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// plannedACLs is shared by all ACLs of a plan, so that a thousand of them need the requests of one.
+type plannedACLs struct {
+	// err says why the ACLs could not be listed.
+	err error
+
+	mu          sync.Mutex
+	facts       risk.ACLFacts
+	readDefault sync.Once
+	leaving     map[risk.ACL]risk.ACL
+}
+
+// checkLockout reports the risks of a change from one ACL to another. Each may be the zero value.
+func checkLockout(ctx context.Context, run *shared.Run, before, after kafkaapi.ACL) diag.Diagnostics {
+	if before == after || !run.ChecksRisks() {
+		return nil
+	}
+
+	removed, added := risk.ACL(before), risk.ACL(after)
+	p, _ := shared.CallOnce(run, "ACLs of the plan", func() (*plannedACLs, error) { return readACLs(ctx, run), nil })
+	switch {
+	case errors.Is(p.err, kafkaapi.ErrNoAuthorizer), errors.Is(p.err, kafkaapi.ErrUnsupported):
+		return nil // ACLs decide nothing here
+	case p.err != nil:
+		return run.Report(risk.ACLsNotRead(cmp.Or(added, removed), shared.Explain(p.err, "")))
+	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if p.facts.DependsOnDefault(removed, added) {
+		p.readDefault.Do(func() { p.facts = withDefault(ctx, run.Kafka, p.facts.Authorizer) })
+	}
+
+	var findings []risk.Finding
+	if removed != (risk.ACL{}) {
+		p.leaving[removed] = added
+		findings = p.facts.Removal(removed, p.leaving)
+	}
+	if added != (risk.ACL{}) {
+		findings = append(findings, p.facts.Addition(added)...)
+	}
+	return run.Report(findings...)
+}
+
+// readACLs shares its request with the refresh.
+func readACLs(ctx context.Context, run *shared.Run) *plannedACLs {
+	listed, err := run.Kafka.AllACLs(ctx)
+	if err != nil {
+		return &plannedACLs{err: err}
+	}
+
+	acls := make([]risk.ACL, 0, len(listed))
+	for _, acl := range listed {
+		acls = append(acls, risk.ACL(acl))
+	}
+	return &plannedACLs{
+		facts:   risk.ACLFacts{Authorizer: risk.NewAuthorizer(acls, run.Self(ctx))},
+		leaving: map[risk.ACL]risk.ACL{},
+	}
+}
+
+// withDefault adds the facts about resources without ACLs.
+func withDefault(ctx context.Context, kafka *kafkaapi.Client, authorizer risk.Authorizer) risk.ACLFacts {
+	unprotected, err := readUnprotected(ctx, kafka, authorizer)
+	if err != nil {
+		return risk.ACLFacts{Authorizer: authorizer, Unprotected: risk.Unreadable, Reason: shared.Explain(err, "")}
+	}
+
+	facts := risk.ACLFacts{Authorizer: authorizer, Unprotected: unprotected}
+	if unprotected != risk.Closed {
+		facts.Existing = listResources(ctx, kafka)
+	}
+	return facts
+}
+
+// listResources leaves out a type that it cannot list. The rules then assume that each such resource is in use.
+func listResources(ctx context.Context, kafka *kafkaapi.Client) map[string][]string {
+	existing := map[string][]string{}
+	if topics, err := kafka.TopicNames(ctx); err == nil {
+		existing["Topic"] = topics
+	}
+
+	if groups, err := kafka.ConsumerGroups(ctx); err == nil {
+		existing["Group"] = make([]string, len(groups))
+		for i, group := range groups {
+			existing["Group"][i] = group.Name
+		}
+	}
+	return existing
+}
+
+const (
+	allowEveryone = "allow.everyone.if.no.acl.found"
+	superUsers    = "super.users"
+	// probeTopic is a name that is unlikely to have an ACL. The provider only asks whether it exists.
+	probeTopic = "_terraform.provider.kafka.probe"
+)
+
+// readUnprotected finds out allow.everyone.if.no.acl.found. Brokers list it if it is set, but hide its value. For all
+// but super users, the response about a topic without ACLs shows the value.
+func readUnprotected(ctx context.Context, kafka *kafkaapi.Client, authorizer risk.Authorizer) (risk.Unprotected, error) {
+	cluster, err := kafka.Cluster(ctx)
+	if err != nil || len(cluster.Brokers) == 0 {
+		return risk.Unreadable, cmp.Or(err, kafkaapi.ErrBrokerUnavailable)
+	}
+
+	options := kafkaapi.DescribeConfigsOptions{Keys: []string{allowEveryone, superUsers}}
+	broker := kafka.DescribeConfigs(ctx, []kafkaapi.Entity{kafkaapi.BrokerEntity(cluster.Brokers[0].ID)}, options)[0]
+	setting, isSet := kafkaapi.FindConfig(broker.Configs, allowEveryone)
+	switch {
+	case configset.IsTrue(setting.Value):
+		return risk.Open, nil
+	case broker.Err == nil && (!isSet || setting.Value != ""):
+		return risk.Closed, nil
+	case authorizer.ProtectsTopic(probeTopic):
+		return risk.MaybeOpen, broker.Err
+	}
+
+	_, hasSuperUsers := kafkaapi.FindConfig(broker.Configs, superUsers)
+	isOrdinaryUser := broker.Err == nil && !hasSuperUsers
+
+	switch probed := kafka.DescribeTopics(ctx, []string{probeTopic})[0].Err; {
+	case errors.Is(probed, kafkaapi.ErrNotAuthorized):
+		return risk.Closed, nil
+	case errors.Is(probed, kafkaapi.ErrUnknownTopic) && isOrdinaryUser:
+		return risk.Open, nil
+	default:
+		return risk.MaybeOpen, broker.Err
+	}
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package brokerconfig_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
+
+func TestOutageAndLockoutByBrokerConfigs(t *testing.T) {
+	h := newHarness(t)
+	h.Provider["fail_on_risks"] = []string{"outage", "lockout"}
+
+	for key, c := range map[string]struct{ value, risk string }{
+		"log.index.size.max.bytes":               {"10", "outage"},
+		"log.flush.interval.ms":                  {"-1", "outage"},
+		"listener.name.external.max.connections": {"1", "outage"},
+		"max.connections.per.ip.overrides":       {"127.0.0.1:0", "lockout"},
+	} {
+		h.Plan(h.Resource(typeName), ofBroker(1, configs{key: c.value})).Diagnostics.One(t).Expect(t, key, "Risk: "+c.risk+":broker/1")
+	}
+
+	h.Plan(h.Resource(typeName), ofDefault(configs{"message.max.bytes": "10"})).Diagnostics.One(t).Expect(t, "Risk: outage:broker/default")
+	h.Destroy(h.Create(typeName, ofBroker(1, configs{"log.flush.interval.ms": "9000", "log.roll.ms": "3600000"}))).None(t)
+}
+
+func TestOutageByAnInheritedValue(t *testing.T) {
+	h := newHarness(t)
+	topic := h.Cluster.UniqueTopic(t, 1, 1)
+	ofTopic := h.Create("kafka_topic_config", values{"topic": topic, "config": configs{"max.message.bytes": "2000000"}})
+	ofFirst := h.Create(typeName, ofBroker(1, configs{"message.max.bytes": "2000000"}))
+	h.ChangeConfigs(acctest.ClusterDefault, acctest.Change{"message.max.bytes": "10"})
+	defer h.ResetBrokerConfigs()
+
+	h.Destroy(ofFirst).Warning(t, "Configs of broker 1").Expect(t, "-> 10 B", "Risk: outage:broker/1")
+	h.Plan(ofTopic, nil).Diagnostics.OneWarning(t).Expect(t, "-> 10 B", "Risk: outage:"+topic)
+	h.Plan(h.Resource("kafka_topic"), values{"name": topic + "-new"}).Diagnostics.OneWarning(t).Expect(t, "Risk: outage:"+topic)
+}
+
+func TestDefaultMinInSyncNamesTheTopicsThatInheritIt(t *testing.T) {
+	h := newHarness(t)
+	inherits, overrides := h.Cluster.UniqueTopic(t, 1, 1), testbed.UniqueName(t)
+	h.Cluster.CreateTopic(t, overrides, 1, 1, configs{minInSyncReplicas: "1"})
+
+	note := h.Plan(h.Resource(typeName), ofDefault(configs{minInSyncReplicas: "2"})).Diagnostics.OneWarning(t)
+	note.Expect(t, minInSyncReplicas, inherits, "has 1 replica")
+	if note.Contains(overrides) || note.Contains("Risk:") {
+		t.Errorf("%s", note)
+	}
+}
+
+// checkMinInSyncAboveThoseInSync needs a topic with three replicas, of which one is down.
+func checkMinInSyncAboveThoseInSync(t *testing.T, h *acctest.Harness, topic string) {
+	t.Helper()
+	producer, err := kgo.NewClient(kgo.SeedBrokers(h.Cluster.BootstrapServers()[0]), kgo.DisableIdempotentWrite(), kgo.RecordRetries(0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer producer.Close()
+	produce := func(ctx context.Context) error {
+		return producer.ProduceSync(ctx, &kgo.Record{Topic: topic}).FirstErr()
+	}
+	h.WaitFor("a record to be accepted", produce)
+
+	all := configs{minInSyncReplicas: "3"}
+	h.Plan(h.Resource(typeName), ofDefault(all)).Diagnostics.Expect(t, topic, "Risk: outage:broker/default")
+	h.Apply(h.Resource("kafka_topic_config"), values{"topic": topic, "config": all}).
+		Expect(t, "partition 0 has 3 replicas (2 in sync)", "Risk: outage:"+topic)
+
+	h.WaitFor("a record to be rejected", func(ctx context.Context) error {
+		if err := produce(ctx); !errors.Is(err, kerr.NotEnoughReplicas) {
+			return fmt.Errorf("the result is %w", err)
+		}
+		return nil
+	})
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package quota_test
+
+import (
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
+
+func TestOutageAndLockoutByQuotas(t *testing.T) {
+	h, name := acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)
+	of := func(entity values, key string, rate any) values {
+		return values{"entity": entity, "config": values{key: rate}}
+	}
+	plan := func(config values) acctest.Diagnostics { return h.Plan(h.Resource(kafkaQuota), config).Diagnostics }
+	user, client := values{"user": name}, values{"client_id": name}
+
+	plan(of(client, "producer_byte_rate", 10)).OneWarning(t).Expect(t, "producer_byte_rate", "Risk: outage:quota/client-id="+name)
+	plan(of(client, "controller_mutation_rate", 0.001)).None(t)
+	h.Provider["client_id"] = name
+	plan(of(client, "controller_mutation_rate", 0.001)).OneWarning(t).Expect(t, "its own quota", "Risk: lockout:")
+
+	t.Log("After a destroy, the client has the quota of its user.")
+	tiny := h.Create(kafkaQuota, of(user, "consumer_byte_rate", 10))
+	exception := h.Create(kafkaQuota, of(user.With("client_id", "web"), "consumer_byte_rate", 1_000_000))
+	h.Destroy(exception).Warning(t, "Quota of").Expect(t, "10 bytes per second", "Risk: outage:quota/user="+name+"_client-id=web")
+	h.Destroy(tiny).None(t)
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package shared
+
+import (
+	"context"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// Self returns how brokers see Terraform. Call it after a request has succeeded.
+func (r *Run) Self(ctx context.Context) risk.Self {
+	self, _ := CallOnce(r, "own identity", func() (risk.Self, error) {
+		id := r.Kafka.Identity(ctx)
+		return risk.Self{
+			Names:          id.Names,
+			OutsideACLs:    id.OutsideACLs,
+			ClientID:       id.ClientID,
+			Protocol:       id.Protocol,
+			Mechanism:      string(id.Mechanism),
+			HasCertificate: id.HasCertificate,
+			Address:        id.Address,
+		}, nil
+	})
+	return self
+}
