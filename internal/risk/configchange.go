@@ -70,7 +70,7 @@ func (c ConfigChange) difference(key string) string {
 	}
 
 	if _, existed := c.Was[c.name(key)]; !existed {
-		return fmt.Sprintf("%s: %s", c.name(key), will)
+		return fmt.Sprintf("%s = %s", c.name(key), will)
 	}
 	return fmt.Sprintf("%s: %s -> %s", c.name(key), was, will)
 }

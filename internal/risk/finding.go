@@ -27,6 +27,8 @@ type Finding struct {
 	Object  string
 	Summary string
 	Detail  string
+	// Quiet says that the finding is shown only if it fails the plan.
+	Quiet bool
 }
 
 // Harm returns a finding about a change that does harm now. The summary names the object, because Terraform
@@ -55,6 +57,13 @@ func NotChecked(name Name, object, question, reason string) Finding {
 		Summary: notCheckedSummary,
 		Detail:  "The provider did not check " + question + ": " + reason,
 	}
+}
+
+// Quietly marks a finding about a value that is not known until the apply. Few values cause an outage, so a
+// warning about each unknown one would be noise.
+func (f Finding) Quietly() Finding {
+	f.Quiet = true
+	return f
 }
 
 // separators replaces the characters that would split KAFKA_ACCEPT_RISKS, wrap the line, or be taken for a

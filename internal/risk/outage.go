@@ -82,7 +82,11 @@ func interruptions(name Name, object, title string, effects []Effect) []Finding 
 	}
 
 	if unchecked := text(false, true); unchecked != "" {
-		findings = append(findings, ConfigsNotRead(name, object, title, unchecked))
+		finding := ConfigsNotRead(name, object, title, unchecked)
+		if !slices.ContainsFunc(effects, func(e Effect) bool { return e.unchecked && e.Reason != valueUnknown.Reason }) {
+			finding = finding.Quietly()
+		}
+		findings = append(findings, finding)
 	}
 	if notes := text(true, false); notes != "" {
 		findings = append(findings, Note(fmt.Sprintf("For %s, %s", title, notes)))

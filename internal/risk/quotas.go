@@ -48,7 +48,7 @@ func (c QuotaChange) Findings() []Finding {
 		case will <= 0, was > 0 && will >= was, name == Lockout && !c.LimitsSelf:
 		case math.IsNaN(will):
 			findings = append(findings, NotChecked(name, object, fmt.Sprintf("whether %s of %q stops clients", key, c.Entity),
-				"its value is not known until the apply."))
+				"its value is not known until the apply.").Quietly())
 		case name == Lockout && will < minMutationRate:
 			findings = append(findings, Harm(name, object, "Terraform will be stopped by its own quota", fmt.Sprintf(
 				"%s of %q will be %v partitions per second. Terraform then waits %.0f seconds for each partition that it "+

@@ -25,7 +25,7 @@ func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 		case r.Risks.Fails(f) && !r.isCertainlyApply():
 			diags.AddError(f.Summary, fmt.Sprintf("%s\n\nfail_on_risks stops this plan. To make the change anyway, "+
 				"add %s to accept_risks or KAFKA_ACCEPT_RISKS.\n\nRisk: %s", f.Detail, QuoteHCL(f.ID()), f.ID()))
-		default:
+		case !f.Quiet:
 			diags.AddWarning(f.Summary, f.Detail+"\n\nRisk: "+f.ID())
 		}
 	}

@@ -100,7 +100,8 @@ func CheckNewTopic(ctx context.Context, run *shared.Run, name string, config Val
 
 	findings := risk.TopicOutage(name, change)
 	if config.Config.IsUnknown() {
-		findings = append(findings, risk.ConfigsNotRead(risk.Outage, name, kafkaapi.Topic(name).String(), "They are not known until the apply."))
+		unknown := risk.ConfigsNotRead(risk.Outage, name, kafkaapi.Topic(name).String(), "they are not known until the apply.")
+		findings = append(findings, unknown.Quietly())
 	}
 	return run.Report(findings...)
 }
