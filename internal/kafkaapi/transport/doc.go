@@ -14,6 +14,7 @@
 //	socket.go     the stream below sarama, which knows whether a request was written
 //	frame.go      requests that sarama cannot express, over its connection
 //	sasl.go       the credentials with which sarama logs in
+//	identity.go   the user and the address that brokers see
 //	diagnose.go   why a connection failed, and which setting corrects it; diagnose_tls.go,
 //	              diagnose_sasl.go
 //	errors.go     errors

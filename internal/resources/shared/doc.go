@@ -11,6 +11,7 @@
 //	owners.go      one owner for each object, and one writer at a time
 //	risks.go       findings of package risk as warnings and errors
 //	records.go     reads the facts about records and consumer groups for package risk
+//	self.go        how brokers see Terraform
 //	remedies.go    why a request failed and how to correct it, as text
 //	quote.go       names of users as text in messages
 //	state.go       private state, imports, and the state that other providers wrote
