@@ -97,7 +97,7 @@ func (r *rebalancer) isWorthwhile(before, after []int64) bool {
 // does not make their result less even.
 func (r *rebalancer) precision() float64 { return min(r.options.Tolerance, defaultTolerance) }
 
-// deviation returns the largest distance of a load from the average, as a fraction of the average.
+// deviation returns the largest distance of a load from the average, divided by the average.
 func deviation(loads []int64) float64 {
 	mean := average(loads)
 	if mean == 0 {

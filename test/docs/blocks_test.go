@@ -49,7 +49,6 @@ var exceptions = []struct {
 	reason string
 }{
 	{"provider_installation {", elsewhere, "is for the configuration file of the CLI"},
-	{"  # ...\n", elsewhere, "shows a part of a block"},
 	{`source = "../modules/access"`, elsewhere, "TestAccAccessModules applies it"},
 	{`source = "../modules/balance"`, elsewhere, "TestAccBalanceModule applies it"},
 	{"provider::kafka::", elsewhere, "TestAccFunctions_examples or TestAccBalanceModule applies it"},
