@@ -289,3 +289,19 @@ func TestRebalanceClusterReachesTheToleranceInSteps(t *testing.T) {
 		}
 	})
 }
+
+// Here a move is worthwhile only after the leaders have changed. One apply has to do both.
+func TestRebalanceClusterLeavesNoMoveForTheNextPlan(t *testing.T) {
+	assignment := placement.Assignment{
+		{4, 1, 3}, {6, 0, 4}, {0, 1, 2}, {3, 4, 5}, {4, 5, 0}, {4, 3, 2}, {3, 5, 6}, {2, 4, 1}, {5, 4, 6}, {2, 0, 1}, {3, 0, 6},
+	}
+	s := scene{
+		topics:  map[string]placement.Topic{"orders": {Assignment: assignment, Sizes: make([]int64, len(assignment))}},
+		options: placement.Options{MaxBytes: math.MaxInt64, Cordoned: []int32{1}},
+	}
+	for id := range int32(8) {
+		s.brokers = append(s.brokers, placement.Broker{ID: id, Rack: "a"})
+	}
+
+	s.settled(t, 2)
+}

@@ -115,7 +115,7 @@ const (
 const maxRounds = 20
 
 // balance returns the balanced assignment, whatever it costs. A round can make further moves possible.
-// The next plan would find them, so the rounds end when no replica moves.
+// The next plan would find them, so the rounds end when neither replicas nor leaders change.
 //
 // Only the moves by size decide whether replicas move at all. Another rule would copy data in
 // clusters that an earlier version has balanced.
@@ -123,7 +123,12 @@ func (r *rebalancer) balance(a Assignment, repairs []repair) Assignment {
 	for range maxRounds {
 		next := r.evenLoads(r.repaired(a, repairs, bySize), bySize)
 		if sameBrokers(a, next) {
-			break
+			reordered := newLeaderOrder(r, a).tolerable()
+			if reordered.Equal(a) {
+				return a
+			}
+			a = reordered
+			continue
 		}
 
 		if spread := r.evenLoads(r.repaired(a, repairs, bySpread), bySpread); r.isBetter(a, spread, next) {
