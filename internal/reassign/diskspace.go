@@ -10,9 +10,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dustin/go-humanize"
-
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // withDiskSpace returns the tasks whose new replicas fit on the disks of their brokers. The others
@@ -150,12 +149,9 @@ func (l LogDirs) Shortage(broker int32, incoming map[int32]int64, size int64) st
 	case !known:
 		return ""
 	case total > d.all:
-		return fmt.Sprintf("broker %d has %s of disk space left, and %s are to be copied to it", broker, Bytes(d.all), Bytes(total))
+		return fmt.Sprintf("broker %d has %s of disk space left, and %s are to be copied to it", broker, risk.Bytes(d.all), risk.Bytes(total))
 	case size > d.largest:
-		return fmt.Sprintf("no volume of broker %d has more than %s left, and a replica of %s is to be copied to it", broker, Bytes(d.largest), Bytes(size))
+		return fmt.Sprintf("no volume of broker %d has more than %s left, and a replica of %s is to be copied to it", broker, risk.Bytes(d.largest), risk.Bytes(size))
 	}
 	return ""
 }
-
-// Bytes returns a size as text: "12 GiB".
-func Bytes(n int64) string { return humanize.IBytes(uint64(max(n, 0))) }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // outages remembers since when brokers are down. It is older than a reassignment that begins during an
@@ -193,7 +194,7 @@ func stallReason(t *task, m measurement, s Settings) string {
 			return reason
 		}
 		if d, known := m.disks[id]; known && w.last.known && w.missing > 0 && d.all < w.last.source-m.sizes[t.on(id)] {
-			return fmt.Sprintf("broker %d has only %s of disk space left, which is less than it still has to copy", id, Bytes(d.all))
+			return fmt.Sprintf("broker %d has only %s of disk space left, which is less than it still has to copy", id, risk.Bytes(d.all))
 		}
 	}
 	if reason := unresponsive(t, m); reason != "" {
@@ -202,7 +203,7 @@ func stallReason(t *task, m measurement, s Settings) string {
 	copied, written := w.rates(len(t.Adding()))
 	switch {
 	case written > 0 && copied <= written:
-		return fmt.Sprintf("%s per second are copied, but producers write %s per second, so the copy never catches up. %s", Bytes(copied), Bytes(written), throttleAdvice(s))
+		return fmt.Sprintf("%s per second are copied, but producers write %s per second, so the copy never catches up. %s", risk.Bytes(copied), risk.Bytes(written), throttleAdvice(s))
 	case w.fellOut >= flappingReplica:
 		return fmt.Sprintf("the new replicas came in sync and fell out again %d times", w.fellOut)
 	case !w.last.known:
@@ -210,7 +211,7 @@ func stallReason(t *task, m measurement, s Settings) string {
 	case w.last.copied >= int64(len(t.Adding()))*w.last.source:
 		return fmt.Sprintf("all data is copied, but the replicas on brokers %s do not come in sync", placement.IDs(lagging))
 	default:
-		return fmt.Sprintf("%s are still to be copied to brokers %s. %s", Bytes(w.missing), placement.IDs(lagging), throttleAdvice(s))
+		return fmt.Sprintf("%s are still to be copied to brokers %s. %s", risk.Bytes(w.missing), placement.IDs(lagging), throttleAdvice(s))
 	}
 }
 
@@ -260,7 +261,7 @@ func (w stallWatch) rates(replicas int) (copied, written int64) {
 
 func throttleAdvice(s Settings) string {
 	if s.ThrottleBytesPerSecond > 0 {
-		return fmt.Sprintf("The throttle is %s per second for each broker. Raise throttle_bytes_per_second", Bytes(s.ThrottleBytesPerSecond))
+		return fmt.Sprintf("The throttle is %s per second for each broker. Raise throttle_bytes_per_second", risk.Bytes(s.ThrottleBytesPerSecond))
 	}
 	return "This provider has not set a throttle. Check the brokers for leader.replication.throttled.rate, slow disks and slow networks"
 }

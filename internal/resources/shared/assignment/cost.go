@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -43,7 +42,7 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 	for _, b := range cost.Brokers {
 		if b.ReplicasBefore != b.ReplicasAfter || b.LeadersBefore != b.LeadersAfter || b.ReplicasIn > 0 || b.ReplicasOut > 0 {
 			lines = append(lines, fmt.Sprintf("  broker %d: %s in, %s out; replicas %d -> %d, leaders %d -> %d",
-				b.ID, reassign.Bytes(b.In), reassign.Bytes(b.Out), b.ReplicasBefore, b.ReplicasAfter, b.LeadersBefore, b.LeadersAfter))
+				b.ID, risk.Bytes(b.In), risk.Bytes(b.Out), b.ReplicasBefore, b.ReplicasAfter, b.LeadersBefore, b.LeadersAfter))
 		}
 	}
 	for _, change := range cost.Changes[:min(len(cost.Changes), shownPartitions)] {
@@ -83,7 +82,7 @@ func (p *operation) copiesText(ctx context.Context, c comparison, cost placement
 	if cost.Replicas == 0 {
 		return "No data is copied."
 	}
-	text := fmt.Sprintf("Apply copies %s, %s", shared.Count(cost.Replicas, "replica"), reassign.Bytes(cost.Bytes))
+	text := fmt.Sprintf("Apply copies %s, %s", shared.Count(cost.Replicas, "replica"), risk.Bytes(cost.Bytes))
 	if cost.UnknownSizes > 0 {
 		text += fmt.Sprintf(" and the data of %s of unknown size", shared.Count(cost.UnknownSizes, "partition"))
 	}
@@ -139,7 +138,7 @@ func throttleText(cost placement.Cost, configured int64, limits map[int32]thrott
 		}
 	}
 	text := fmt.Sprintf("With the throttle of %s per second (%s MB/s) for each broker, this takes at least %s.",
-		reassign.Bytes(configured), strconv.FormatFloat(float64(configured)/1e6, 'f', -1, 64), longest)
+		risk.Bytes(configured), strconv.FormatFloat(float64(configured)/1e6, 'f', -1, 64), longest)
 	return strings.Join(append([]string{text}, others...), "\n")
 }
 
