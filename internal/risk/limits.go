@@ -115,10 +115,19 @@ func (f floor) judge(c ConfigChange, key string) (Effect, bool) {
 	case !isNumber || will < 0: // brokers reject it
 		return Effect{}, false
 	case will < f.works:
-		return Effect{Reason: f.failure + " Set a higher value."}, true
+		return Effect{Reason: f.failure + " Set a higher value.", Harmless: f.wasLower(c, key, will)}, true
 	default:
 		return Effect{Reason: f.weakness, Harmless: true}, will < f.robust
 	}
+}
+
+// wasLower reports whether a lower value is in effect now, so that the change makes nothing worse.
+func (f floor) wasLower(c ConfigChange, key string, will int64) bool {
+	was, isNumber := configset.Integer(c.was(key))
+	unchanged := c
+	unchanged.Will = c.Was
+
+	return isNumber && was >= 0 && was < will && (f.applies == nil || f.applies(unchanged))
 }
 
 // batchAboveSegment: a batch must fit into one segment. The default of max.message.bytes is 12 bytes above the smallest

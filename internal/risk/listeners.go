@@ -89,6 +89,11 @@ func onListener(name Name, key string, judge func(ConfigChange) (reason string),
 		switch {
 		case c.listener.name == "", len(protocols) > 0 && !slices.Contains(protocols, c.listener.protocol):
 			return Effect{}, false
+		case c.isReadTooLate(key):
+			return Effect{
+				Reason:   "With KRaft, a broker opens the listener without this value, even after a restart. Set it in server.properties.",
+				Harmless: true,
+			}, name == Outage
 		case c.will(key) == Unknown:
 			return valueUnknown, true
 		}
@@ -99,6 +104,12 @@ func onListener(name Name, key string, judge func(ConfigChange) (reason string),
 		}
 		return Effect{Reason: reason}, reason != ""
 	}}
+}
+
+// isReadTooLate reports whether a broker opens its listeners before it reads the dynamic value of a config. With
+// KRaft, that is so for names with the prefix of a listener.
+func (c ConfigChange) isReadTooLate(key string) bool {
+	return c.was("process.roles") != "" && strings.HasPrefix(c.name(key), c.listener.prefix())
 }
 
 // closedListener: a listener is removed, or gets another port while clients are still sent to the former one.

@@ -185,6 +185,50 @@ func TestBrokerOutage(t *testing.T) {
 	}
 }
 
+func TestKRaftIgnoresLoginConfigsOfOneListener(t *testing.T) {
+	was := Values{
+		"process.roles":                            "broker",
+		"listener.security.protocol.map":           "OWN:SASL_SSL",
+		"listener.name.own.plain.sasl.jaas.config": "",
+
+		listenersKey:   "OWN://h:1",
+		saslMechanisms: "PLAIN",
+	}
+
+	for configs, want := range map[string]string{
+		"listener.name.own.sasl.enabled.mechanisms=GSSAPI":       "note",
+		"listener.name.own.sasl.enabled.mechanisms=GSSAPI,PLAIN": "note",
+		"listener.name.own.sasl.enabled.mechanisms=?":            "note",
+		"listener.name.own.ssl.client.auth=required":             "note",
+		"listener.name.own.ssl.enabled.protocols=TLSv1.1":        "note",
+		"listener.name.own.max.connections=1":                    "outage:b",
+		"sasl.enabled.mechanisms=GSSAPI":                         "outage:b lockout:b",
+	} {
+		change, _ := setting(was, configs)
+		change.OfBroker, change.Address, change.Self = true, "h:1", Self{Protocol: "SASL_SSL", Mechanism: "PLAIN"}
+
+		if got := verdicts(BrokerOutage("b", "broker 1", []ConfigChange{change})); got != want {
+			t.Errorf("%s: %q, want %q", configs, got, want)
+		}
+	}
+}
+
+func TestRaisingALowLimitIsNoOutage(t *testing.T) {
+	was := Values{maxMessageBytes: "100", timestampBefore: "1", timestampType: "LogAppendTime"}
+
+	for configs, want := range map[string]string{
+		"max.message.bytes=500": "note",
+		"max.message.bytes=99":  "outage:t",
+
+		"message.timestamp.before.max.ms=2 message.timestamp.type=CreateTime": "outage:t",
+	} {
+		change, _ := setting(was, configs)
+		if got := verdicts(TopicOutage("t", change)); got != want {
+			t.Errorf("%s: %q, want %q", configs, got, want)
+		}
+	}
+}
+
 func TestOutageHidesSensitiveValues(t *testing.T) {
 	change, _ := setting(Values{}, "max.message.bytes=123")
 	change.Hidden = []string{maxMessageBytes}
