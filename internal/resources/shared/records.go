@@ -36,6 +36,10 @@ func (r *Run) CheckLoss(ctx context.Context, loss risk.Loss) []risk.Finding {
 
 // Records returns the first and last offsets of a topic. One that does not exist has no records.
 func (r *Run) Records(ctx context.Context, topic string) risk.Records {
+	if r.Kafka == nil {
+		return risk.Records{NotRead: r.Offline}
+	}
+
 	found := r.offsets().All(ctx, topic)
 	if errors.Is(found.Err, kafkaapi.ErrUnknownTopic) && len(found.Partitions) == 0 {
 		return risk.Records{}

@@ -59,7 +59,7 @@ func (p *lifecycle) protect(f former, at path.Path, cause, keep string) diag.Dia
 
 // reportDeletion reports the records that are lost when apply deletes the topic.
 func (p *lifecycle) reportDeletion(ctx context.Context, f former, reason string) diag.Diagnostics {
-	if !p.Run.ChecksRisks() {
+	if !p.Run.ChecksRisks() && p.Run.Offline == "" {
 		return nil
 	}
 	if f.Protected {

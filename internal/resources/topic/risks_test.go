@@ -140,6 +140,29 @@ func TestRisksStopPlansAndNoApply(t *testing.T) {
 	u.ApplyPlan(saved).None(t)
 }
 
+// A refresh needs the connection, so these are plans with -refresh=false.
+func TestRisksWhileTheConnectionIsUnknown(t *testing.T) {
+	u := newInUse(t)
+	u.Provider["bootstrap_servers"] = acctest.Unknown
+	u.Provider["fail_on_risks"] = []string{"data_loss"}
+
+	for name, config := range map[string]values{
+		"destroy":           nil,
+		"new name":          u.config.With("name", u.name+"-2"),
+		"shorter retention": u.config.With("config", oneDay),
+		"unknown map":       u.config.With("config", acctest.Unknown),
+	} {
+		t.Run(name, func(t *testing.T) {
+			said := u.For(t).Walk().Plan(u.resource, config).Diagnostics
+			said.One(t).Expect(t, "not checked", "bootstrap_servers", "Risk: unread_data_loss:"+u.name)
+		})
+	}
+	u.Walk().Plan(u.resource, u.config.With("config", values{"flush.ms": "1000"})).Diagnostics.None(t)
+
+	delete(u.Provider, "fail_on_risks")
+	u.Walk().Plan(u.resource, nil).Diagnostics.OneWarning(t).Expect(t, "This plan destroys the resource", u.name)
+}
+
 func TestRiskOfKeyOrderComesTrue(t *testing.T) {
 	u := newInUse(t)
 	partitionOfKey := func() int32 {

@@ -57,6 +57,9 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.Config = o.spelling(r.State.Config, r.Config.Config)
 	planned.Sensitive = o.spelling(r.State.Sensitive, r.Config.Sensitive)
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
+	if o.Run.Kafka == nil {
+		o.inspectOffline(append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
+	}
 	if !r.Config.wholeKnown() {
 		o.inspectIncomplete(ctx, o.updateChange())
 		return planned, o.diags
@@ -76,7 +79,9 @@ func (p *Part) PlanDestroy(ctx context.Context, r Request) diag.Diagnostics {
 	}
 	o.warnNotResettable(configset.Desired{})
 	change := configset.ForDestroy(o.prior, o.unmanaged)
-	if !change.Empty() && o.Run.Kafka != nil && !o.handsOver(ctx) {
+	if o.Run.Kafka == nil {
+		o.inspectOffline(change.Keys())
+	} else if !change.Empty() && !o.handsOver(ctx) {
 		o.check(ctx, change)
 	}
 	return o.diags

@@ -63,6 +63,14 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 	o.inspectIncomplete(ctx, change)
 }
 
+// inspectOffline applies fail_on_risks to the changed configs of a topic in state while the provider's connection
+// settings are unknown.
+func (o *operation) inspectOffline(changed []string) {
+	if o.Entity.Type == kafkaapi.EntityTopic && risk.Concerns(risk.DataLoss, changed) {
+		o.diags.Append(o.Run.Report(risk.LossNotChecked(o.Entity.Name, o.Entity.String(), o.Run.Offline).Quietly())...)
+	}
+}
+
 // unknownKeys returns the keys with unknown values. An unknown map may set each config that has a rule and that
 // no other map declares.
 func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
