@@ -144,11 +144,6 @@ func finish(env map[string]string, o Options) {
 		env["KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR"] = n
 		env["KAFKA_TRANSACTION_STATE_LOG_MIN_ISR"] = "1"
 	}
-	if o.Version == DefaultVersion {
-		// Otherwise an idle cluster replicates two empty metadata records a second. Before Kafka 4.1, they
-		// help brokers to see a change sooner (KIP-1166).
-		env["KAFKA_METADATA_MAX_IDLE_INTERVAL_MS"] = "0"
-	}
 	env["KAFKA_LISTENER_SECURITY_PROTOCOL_MAP"] = protocolMap(env["KAFKA_LISTENER_SECURITY_PROTOCOL_MAP"], o)
 	if !o.Authorizer {
 		withoutAuthorizer(env)
