@@ -35,7 +35,12 @@ func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
 	} {
 		r := h.Resource(typeName)
 		p := h.Plan(r, config)
-		p.Diagnostics.None(t)
+		for _, d := range p.Diagnostics {
+			// An unknown map may have any config, and other tests leave records in internal topics.
+			if config["config"] != acctest.Unknown || !d.Warning || d.Summary != "Risk of a planned change was not checked" {
+				t.Errorf("Unexpected %s", d)
+			}
+		}
 		if probes, others := h.validations(); len(probes)+len(others) > 0 {
 			t.Errorf("Validations:\n%s", h.Requests)
 		}
