@@ -70,7 +70,7 @@ func main() {
 
 	// The framework allocates much and keeps little, so the collector would run every few megabytes. This block is
 	// never touched. It makes collections rarer at a fixed cost in memory, while a higher GOGC would multiply it.
-	defer runtime.KeepAlive(make([]byte, 32<<20))
+	ballast := make([]byte, 32<<20)
 
 	var options []tf6server.ServeOpt
 	if *debug {
@@ -79,4 +79,5 @@ func main() {
 	if err := tf6server.Serve("registry.terraform.io/kafka-layout/kafka", provider.NewServer(version), options...); err != nil {
 		log.Fatal(err)
 	}
+	runtime.KeepAlive(ballast)
 }

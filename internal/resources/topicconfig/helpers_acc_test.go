@@ -71,18 +71,6 @@ func dynamicConfigs(t testing.TB, admin *kadm.Client, topic string) map[string]s
 	return own
 }
 
-// configInForce returns the effective value of a topic's config, set or inherited.
-func configInForce(t testing.TB, admin *kadm.Client, topic, key string) string {
-	t.Helper()
-	for _, config := range describe(t, admin, topic) {
-		if config.Key == key {
-			return config.MaybeValue()
-		}
-	}
-	t.Fatalf("Topic %q has no config %q", topic, key)
-	return ""
-}
-
 func describe(t testing.TB, admin *kadm.Client, topic string) []kadm.Config {
 	t.Helper()
 	described, err := admin.DescribeTopicConfigs(context.Background(), topic)
