@@ -167,6 +167,13 @@ linters:
               desc: risk only decides, and gets its facts from resources
             - pkg: github.com/hashicorp
               desc: risk knows no Terraform
+            - pkg: net$
+              desc: risk does no input or output
+        poll:
+          files: ["**/internal/poll/**", "!$test"]
+          deny:
+            - pkg: github.com/kafka-layout/terraform-provider-kafka
+              desc: poll imports nothing of ours
 
         # Others send requests through kafkaapi and never meet connection code.
         transport:
