@@ -175,7 +175,14 @@ func TestAssignmentDescribeOnly(t *testing.T) {
 			t.Errorf("It does not name %s:\n%s", acl, said)
 		}
 	}
-	w.Plan(s, withReplicas(other, on(2), on(3))).Diagnostics.OneWarning(t).Expect(t, "New replica assignment of topic", other)
+
+	// An unchecked risk is reported for each topic, so that each can be accepted alone.
+	said = w.Plan(s, withReplicas(other, on(2), on(3))).Diagnostics
+	if len(said) != 2 {
+		t.Fatalf("Want the unchecked risk and the forecast:\n%s", said)
+	}
+	said[:1].OneWarning(t).Expect(t, "was not checked", "Risk: outage:"+other)
+	said[1:].OneWarning(t).Expect(t, "New replica assignment of topic", other)
 	h.untouched()
 }
 

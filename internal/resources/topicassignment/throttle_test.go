@@ -292,7 +292,7 @@ func TestThrottleIsRemovedWithItsTopic(t *testing.T) {
 	b.cluster.Produce(t, topic, 1, 20_000_000)
 	b.tf.Apply(r, config.With("assignment", mapOf(lists{{1, 3}})))
 	b.showsLists(topic, "0:1,0:2", "0:3")
-	b.tf.Destroy(r).None(t)
+	b.tf.Destroy(r).OneWarning(t).Expect(t, "Risk: data_loss:"+topic)
 	b.untouched()
 }
 
