@@ -174,7 +174,7 @@ vuln: have-go ## Look for known vulnerabilities that the code reaches
 
 .PHONY: test test-all
 test: short := -short
-test: ## Unit and acceptance tests without the slow ones, in about ten minutes on two cores
+test: ## Unit and acceptance tests without the slow ones
 test-all: ## All tests, also those that start other versions of Kafka or stop brokers, with the race detector
 test test-all: have-test-tools $(EMPTY_TFRC) $(BIN)/testreport $(BIN)/testbed
 	$(call on-shared-cluster,unit$(comma)acceptance,$(gotest) $(if $(RUN),-run '$(RUN)') $(if $(narrowed),,$(longest)) $(PKG))
@@ -244,7 +244,7 @@ comma := ,
 bench = @unset GOGC && terraform=$$(go run ./tools/cmd/terraform) && TF_ACC_TERRAFORM_PATH="$$terraform" go run ./tools/cmd/bench
 
 .PHONY: bench
-bench: have-jvm $(EMPTY_TFRC) ## Write the tables of the performance page, in a quarter of an hour (ONLY=topics,acls repeats some); then run generate
+bench: have-jvm $(EMPTY_TFRC) ## Write the tables of the performance page, in 36 minutes on two cores (ONLY=topics,acls repeats some); then run generate
 	$(bench) -preset full -only '$(ONLY)' -json tools/cmd/bench/figures.json -markdown templates/guides/performance.md
 
 .PHONY: bench-quick
