@@ -5,6 +5,7 @@ package functions_test
 import (
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"testing"
 
@@ -54,6 +55,12 @@ func TestAccRebalanceOptions(t *testing.T) {
 		`{ cordoned = [2], max_bytes = "10" }`:                       "3/1/2",
 		`{ cordoned = [terraform_data.later.output] }`:               "3/2/1",
 		`{ max_bytes = terraform_data.later.output }`:                "4/1/1",
+	}
+
+	// OpenTofu does not call a function with a null that has no type.
+	cases[`true ? null : { tolerance = 1 }`] = "2/2/2"
+	if os.Getenv("TF_ACC_PROVIDER_HOST") == "registry.opentofu.org" {
+		delete(cases, `null`)
 	}
 
 	options := slices.Sorted(maps.Keys(cases))
