@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // Defaults has the change of each broker that a planned change of broker configs concerns, by id.
@@ -68,6 +69,9 @@ func (d Defaults) Findings(subject string, ofTopics []Finding) []Finding {
 
 	harms := slices.Concat(unread, read)
 	if len(harms)+len(unchecked) == 0 {
+		if strings.Contains(d.Causes(), Unknown) {
+			return nil // a note would only list every config that the value might be
+		}
 		return []Finding{laterLoss(subject, d.Causes())}
 	}
 
