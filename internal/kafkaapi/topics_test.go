@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -93,9 +94,9 @@ func TestFailedBrokerIsNotAClusterWithoutTopics(t *testing.T) {
 // An empty listing would remove all resources from state.
 func TestListingFailsIfNoBrokerAnswers(t *testing.T) {
 	client, _ := sharedClient(t)
-	answers := 0
+	var answers atomic.Int32
 	list := func(context.Context, transport.Target) (map[string]bool, error) {
-		if answers--; answers >= 0 {
+		if answers.Add(-1) >= 0 {
 			return map[string]bool{"found": true}, nil
 		}
 		return nil, fmt.Errorf("%w: connection refused", ErrBrokerUnavailable)
@@ -103,7 +104,7 @@ func TestListingFailsIfNoBrokerAnswers(t *testing.T) {
 	if found, err := atAllBrokers(testContext(t), client, list); !errors.Is(err, ErrBrokerUnavailable) {
 		t.Errorf("without any answer: %v, %v", found, err)
 	}
-	answers = 1
+	answers.Store(1)
 	if found, err := atAllBrokers(testContext(t), client, list); err != nil || !found["found"] {
 		t.Errorf("with one answer: %v, %v", found, err)
 	}
