@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -47,14 +48,14 @@ func TestPlanListsTheReassignmentsToCancel(t *testing.T) {
 }
 
 func TestPlanFailsIfThePlatformLacksTheRequest(t *testing.T) {
-	for name, platform := range map[string]testbed.Platform{electLeaders: testbed.Redpanda, cancelReassignment: testbed.MSKServerless} {
+	for name, platform := range map[string]platformprofile.Profile{electLeaders: platformprofile.Redpanda, cancelReassignment: platformprofile.MSKServerless} {
 		h := newHarness(t, testbed.Shared(t))
 		h.Requests.Imitate(platform)
 		h.Walk().PlanAction(name, nil).One(t).Expect(t, "support")
 	}
 
 	h := newHarness(t, testbed.Shared(t))
-	h.Requests.Imitate(testbed.EventHubs)
+	h.Requests.Imitate(platformprofile.EventHubs)
 	h.Walk().PlanAction(waitForReassignments, nil).One(t).Expect(t, "support", "ListPartitionReassignments")
 	h.Walk().PlanAction(unregisterBroker, values{"broker_id": absentBroker}).One(t).Expect(t, "support", "UnregisterBroker")
 }

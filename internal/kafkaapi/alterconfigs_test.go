@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 	"pgregory.net/rapid"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -505,7 +506,7 @@ func TestOldBrokersAndHiddenValues(t *testing.T) {
 
 // Redpanda would store the configs.
 func TestOnlyApacheKafkaValidatesBrokerConfigs(t *testing.T) {
-	for _, platform := range []testbed.Platform{testbed.Redpanda, testbed.WarpStream} {
+	for _, platform := range []platformprofile.Profile{platformprofile.Redpanda, platformprofile.WarpStream} {
 		recorder := testbed.Record(t, testbed.Shared(t))
 		recorder.Imitate(platform)
 		client := plainClient(t, Options{BootstrapServers: recorder.BootstrapServers()})

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -116,7 +117,7 @@ func TestWatchOnlyReads(t *testing.T) {
 	for _, imitated := range []bool{false, true} {
 		recorder := testbed.Record(t, testbed.Shared(t))
 		if imitated {
-			recorder.Imitate(testbed.EventHubs)
+			recorder.Imitate(platformprofile.EventHubs)
 		}
 		t.Setenv("KAFKA_BOOTSTRAP_SERVERS", strings.Join(recorder.BootstrapServers(), ","))
 

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 )
 
 // The timeout of the update is 24 hours. If the provider waited for it, the interrupt would end the apply.
 func TestDroppedConfigEndsTheUpdate(t *testing.T) {
-	h := newHarness(t, testbed.Redpanda)
+	h := newHarness(t, platformprofile.Redpanda)
 	r := h.Create("kafka_topic", h.declare(configs{}))
 
 	p := h.Plan(r, h.declare(configs{"min.insync.replicas": "1"}))
@@ -28,7 +28,7 @@ func TestDroppedConfigEndsTheUpdate(t *testing.T) {
 }
 
 func TestDroppedConfigOfANewTopicIsNamed(t *testing.T) {
-	h := newHarness(t, testbed.Redpanda)
+	h := newHarness(t, platformprofile.Redpanda)
 	declared := configs{"segment.jitter.ms": "3600000", "retention.ms": "604800001"}
 	standalone := values{"topic": h.topic, "config": declared}
 	h.Plan(h.Resource("kafka_topic_config"), standalone).Diagnostics.Expect(t, "may ignore", "segment.jitter.ms")
@@ -43,7 +43,7 @@ func TestDroppedConfigOfANewTopicIsNamed(t *testing.T) {
 func TestConfigThatIsReportedAsDefaultSettles(t *testing.T) {
 	for _, action := range []acctest.Action{acctest.Create, acctest.Update} {
 		t.Run(string(action), func(t *testing.T) {
-			h := newHarness(t, testbed.Redpanda)
+			h := newHarness(t, platformprofile.Redpanda)
 			r := h.Resource("kafka_topic")
 			if action == acctest.Update {
 				h.SetUp(r, h.declare(configs{"compression.type": "zstd"}))
@@ -62,11 +62,11 @@ func TestConfigThatIsReportedAsDefaultSettles(t *testing.T) {
 
 func TestAddedConfigStays(t *testing.T) {
 	for _, c := range []struct {
-		platform   testbed.Platform
+		platform   platformprofile.Profile
 		key, value string
 	}{
-		{testbed.AutoMQ, "min.insync.replicas", "1"},
-		{testbed.MSKServerless, "segment.bytes", "134217728"},
+		{platformprofile.AutoMQ, "min.insync.replicas", "1"},
+		{platformprofile.MSKServerless, "segment.bytes", "134217728"},
 	} {
 		t.Run(c.platform.Name+"/kafka_topic", func(t *testing.T) {
 			h := newHarness(t, c.platform)
@@ -98,7 +98,7 @@ func TestAddedConfigStays(t *testing.T) {
 }
 
 func TestLockedConfigHasARemedy(t *testing.T) {
-	h := newHarness(t, testbed.MSKServerless)
+	h := newHarness(t, platformprofile.MSKServerless)
 	h.Cluster.CreateTopic(t, h.topic, 1, 3, configs{"segment.bytes": "134217728", "cleanup.policy": "delete"})
 	declared := configs{"cleanup.policy": "delete", "compression.type": "zstd"}
 

@@ -2,5 +2,5 @@
 
 // Package platforms tests the provider with the behavior of managed services and other brokers. The
 // proxy of the test bed imitates each platform in front of the shared cluster. The profiles are in
-// internal/testutil/testbed/platforms.go.
+// internal/testutil/platformprofile.
 package platforms

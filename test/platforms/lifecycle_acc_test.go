@@ -13,7 +13,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 )
 
 // limits has a part of the expected error for each change that a platform cannot make.
@@ -31,22 +31,22 @@ type failure struct{ plan, apply string }
 var unsupported = failure{plan: "support"}
 
 var limitsOf = map[string]limits{
-	testbed.Aiven.Name:  {acl: failure{apply: "ACL"}},
-	testbed.AutoMQ.Name: {twoReplicas: failure{plan: "replication_factor"}},
-	testbed.ConfluentCloud.Name: {
+	platformprofile.Aiven.Name:  {acl: failure{apply: "ACL"}},
+	platformprofile.AutoMQ.Name: {twoReplicas: failure{plan: "replication_factor"}},
+	platformprofile.ConfluentCloud.Name: {
 		twoReplicas: failure{plan: "must be 3"},
 		oneReplica:  failure{apply: "CLUSTER_AUTHORIZATION_FAILED"},
 	},
-	testbed.EventHubs.Name:          {acl: unsupported, quota: unsupported, scramUser: unsupported},
-	testbed.GoogleManagedKafka.Name: {segmentBytes: failure{plan: "segment.bytes"}},
-	testbed.MSKServerless.Name:      {oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, acl: unsupported},
-	testbed.Redpanda.Name:           {twoReplicas: failure{plan: "odd number"}, scramUser: unsupported},
-	testbed.WarpStream.Name:         {oneReplica: unsupported, quota: unsupported, scramUser: unsupported},
+	platformprofile.EventHubs.Name:          {acl: unsupported, quota: unsupported, scramUser: unsupported},
+	platformprofile.GoogleManagedKafka.Name: {segmentBytes: failure{plan: "segment.bytes"}},
+	platformprofile.MSKServerless.Name:      {oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, acl: unsupported},
+	platformprofile.Redpanda.Name:           {twoReplicas: failure{plan: "odd number"}, scramUser: unsupported},
+	platformprofile.WarpStream.Name:         {oneReplica: unsupported, quota: unsupported, scramUser: unsupported},
 }
 
 // On each platform, a topic and its ACL go through their life cycle, and unsupported changes fail with the reason.
 func TestAccLifeCycle(t *testing.T) {
-	for _, platform := range testbed.Platforms {
+	for _, platform := range platformprofile.All {
 		t.Run(platform.Name, func(t *testing.T) {
 			h, cannot := newHarness(t, platform), limitsOf[platform.Name]
 			topic := h.Resource("kafka_topic")

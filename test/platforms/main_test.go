@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -23,7 +24,7 @@ type harness struct {
 	topic string
 }
 
-func newHarness(t *testing.T, platform testbed.Platform) harness {
+func newHarness(t *testing.T, platform platformprofile.Profile) harness {
 	t.Helper()
 	t.Parallel()
 

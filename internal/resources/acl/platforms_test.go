@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 func TestPrincipalThatIsListedByNumber(t *testing.T) {
 	direct, h := acctest.NewHarness(t, testbed.Shared(t)), acctest.NewHarness(t, testbed.Shared(t))
-	h.Requests.Imitate(testbed.ConfluentCloud)
+	h.Requests.Imitate(platformprofile.ConfluentCloud)
 	topic := testbed.UniqueName(t)
 	config := allow(t, values{"acl_principal": "User:sa-x1", "resource_name": topic})
 
@@ -43,7 +44,7 @@ func TestNumberIsAnOrdinaryNameInKafka(t *testing.T) {
 
 func TestAuthorizerThatIgnoresWrites(t *testing.T) {
 	direct, h := acctest.NewHarness(t, testbed.Shared(t)), acctest.NewHarness(t, testbed.Shared(t))
-	h.Requests.Imitate(testbed.Aiven)
+	h.Requests.Imitate(platformprofile.Aiven)
 	config := allow(t, nil)
 
 	h.ApplyPlan(h.Plan(h.Resource(kafkaACL), config)).One(t).Expect(t, "Cannot write the ACL", t.Name(), "own tool")
@@ -55,7 +56,7 @@ func TestAuthorizerThatIgnoresWrites(t *testing.T) {
 
 func TestPlatformWithoutACLs(t *testing.T) {
 	h := acctest.NewHarness(t, testbed.Shared(t))
-	h.Requests.Imitate(testbed.MSKServerless)
+	h.Requests.Imitate(platformprofile.MSKServerless)
 	for _, config := range []values{allow(t, nil), allow(t, values{"resource_name": acctest.Unknown})} {
 		h.Plan(h.Resource(kafkaACL), config).Diagnostics.One(t).Expect(t, "Cannot write", "own tool")
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -104,7 +105,7 @@ func TestOverriddenReplicationFactor(t *testing.T) {
 
 func TestFixedReplicationFactorCannotBeChanged(t *testing.T) {
 	b := newBench(t)
-	b.Requests.Imitate(testbed.AutoMQ)
+	b.Requests.Imitate(platformprofile.AutoMQ)
 	config := values{"name": b.topic, "replication_factor": 1}
 	r := b.Create(kafkaTopic, config)
 

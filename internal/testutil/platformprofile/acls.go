@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package testbed
+package platformprofile
 
 import (
 	"fmt"
@@ -8,20 +8,22 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // ignoresACLWrites responds to writes of ACLs without any result.
-func ignoresACLWrites(e *exchange) {
-	switch e.request.(type) {
+func ignoresACLWrites(e *testbed.Exchange) {
+	switch e.Request.(type) {
 	case *kmsg.CreateACLsRequest, *kmsg.DeleteACLsRequest:
-		e.verdict = Answer(e.request.ResponseKind())
+		e.Verdict = testbed.Answer(e.Request.ResponseKind())
 	}
 }
 
 // listsServiceAccountsByNumber lists User:sa-… as User:<number>, unless the principal of the filter
 // has the type UserV2. The filter UserV2:* matches all principals.
-func listsServiceAccountsByNumber(e *exchange) {
-	request, ok := e.request.(*kmsg.DescribeACLsRequest)
+func listsServiceAccountsByNumber(e *testbed.Exchange) {
+	request, ok := e.Request.(*kmsg.DescribeACLsRequest)
 	if !ok {
 		return
 	}
@@ -36,7 +38,7 @@ func listsServiceAccountsByNumber(e *exchange) {
 		}
 	}
 
-	onResponse(e, func(response *kmsg.DescribeACLsResponse) {
+	testbed.OnResponse(e, func(response *kmsg.DescribeACLsResponse) {
 		for _, resource := range response.Resources {
 			for i, acl := range resource.ACLs {
 				if strings.HasPrefix(acl.Principal, "User:sa-") {

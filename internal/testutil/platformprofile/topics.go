@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package testbed
+package platformprofile
 
 import (
 	"cmp"
@@ -9,12 +9,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // rejectsTopics rejects the matching topics of CreateTopics. The broker receives the others.
 func rejectsTopics(code *kerr.Error, message string, matches func(kmsg.CreateTopicsRequestTopic) bool) imitation {
-	return func(e *exchange) {
-		request, ok := e.request.(*kmsg.CreateTopicsRequest)
+	return func(e *testbed.Exchange) {
+		request, ok := e.Request.(*kmsg.CreateTopicsRequest)
 		if !ok {
 			return
 		}
@@ -29,7 +31,7 @@ func rejectsTopics(code *kerr.Error, message string, matches func(kmsg.CreateTop
 		}
 
 		request.Topics = slices.DeleteFunc(request.Topics, matches)
-		onResponse(e, func(response *kmsg.CreateTopicsResponse) { response.Topics = append(response.Topics, rejected...) })
+		testbed.OnResponse(e, func(response *kmsg.CreateTopicsResponse) { response.Topics = append(response.Topics, rejected...) })
 	}
 }
 
@@ -42,8 +44,8 @@ func requiresReplicationFactor(code *kerr.Error, message string, allowed ...int1
 
 // forcesReplicationFactor replaces the replication factor of new topics without an error.
 func forcesReplicationFactor(factor int16) imitation {
-	return func(e *exchange) {
-		request, ok := e.request.(*kmsg.CreateTopicsRequest)
+	return func(e *testbed.Exchange) {
+		request, ok := e.Request.(*kmsg.CreateTopicsRequest)
 		if !ok {
 			return
 		}
@@ -57,8 +59,8 @@ func forcesReplicationFactor(factor int16) imitation {
 }
 
 // rejectsReplicasOfNewPartitions accepts only a count in CreatePartitions.
-func rejectsReplicasOfNewPartitions(e *exchange) {
-	request, ok := e.request.(*kmsg.CreatePartitionsRequest)
+func rejectsReplicasOfNewPartitions(e *testbed.Exchange) {
+	request, ok := e.Request.(*kmsg.CreatePartitionsRequest)
 	if !ok {
 		return
 	}
@@ -76,19 +78,19 @@ func rejectsReplicasOfNewPartitions(e *exchange) {
 	}
 
 	request.Topics = slices.DeleteFunc(request.Topics, hasReplicas)
-	onResponse(e, func(response *kmsg.CreatePartitionsResponse) { response.Topics = append(response.Topics, rejected...) })
+	testbed.OnResponse(e, func(response *kmsg.CreatePartitionsResponse) { response.Topics = append(response.Topics, rejected...) })
 }
 
 // deniesReassignments offers AlterPartitionReassignments, but authorizes no principal for it.
-func deniesReassignments(e *exchange) {
-	if e.request.Key() == kmsg.AlterPartitionAssignments.Int16() {
-		e.verdict = Answer(Rejection(e.request, 0, kerr.ClusterAuthorizationFailed.Code, "Cluster authorization failed."))
+func deniesReassignments(e *testbed.Exchange) {
+	if e.Request.Key() == kmsg.AlterPartitionAssignments.Int16() {
+		e.Verdict = testbed.Answer(testbed.Rejection(e.Request, 0, kerr.ClusterAuthorizationFailed.Code, "Cluster authorization failed."))
 	}
 }
 
 // hidesReplicas reports partitions with a leader, but without replicas.
-func hidesReplicas(e *exchange) {
-	onResponse(e, func(response *kmsg.MetadataResponse) {
+func hidesReplicas(e *testbed.Exchange) {
+	testbed.OnResponse(e, func(response *kmsg.MetadataResponse) {
 		for _, topic := range response.Topics {
 			for i := range topic.Partitions {
 				topic.Partitions[i].Replicas, topic.Partitions[i].ISR = nil, nil
@@ -98,9 +100,9 @@ func hidesReplicas(e *exchange) {
 }
 
 // showsOneBroker reports a single broker with the ID 0 that leads all partitions.
-func showsOneBroker(e *exchange) {
+func showsOneBroker(e *testbed.Exchange) {
 	describesBrokerZero(e)
-	onResponse(e, func(response *kmsg.MetadataResponse) {
+	testbed.OnResponse(e, func(response *kmsg.MetadataResponse) {
 		broker := slices.MinFunc(response.Brokers, func(a, b kmsg.MetadataResponseBroker) int {
 			return cmp.Compare(a.NodeID, b.NodeID)
 		})
@@ -116,19 +118,19 @@ func showsOneBroker(e *exchange) {
 }
 
 // describesBrokerZero returns the configs of the real broker for the ID 0.
-func describesBrokerZero(e *exchange) {
-	request, ok := e.request.(*kmsg.DescribeConfigsRequest)
+func describesBrokerZero(e *testbed.Exchange) {
+	request, ok := e.Request.(*kmsg.DescribeConfigsRequest)
 	if !ok {
 		return
 	}
 
-	id := strconv.Itoa(e.broker)
+	id := strconv.Itoa(e.Broker)
 	for i, resource := range request.Resources {
 		if resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName == "0" {
 			request.Resources[i].ResourceName = id
 		}
 	}
-	onResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+	testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
 		for i, resource := range response.Resources {
 			if resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName == id {
 				response.Resources[i].ResourceName = "0"

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package testbed
+package platformprofile
 
 import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // Each message has a type of its own for a config.
@@ -20,8 +22,8 @@ type (
 
 // addsTopicConfig sets a config on every new topic. It replaces the value of the client.
 func addsTopicConfig(key, value string) imitation {
-	return func(e *exchange) {
-		request, ok := e.request.(*kmsg.CreateTopicsRequest)
+	return func(e *testbed.Exchange) {
+		request, ok := e.Request.(*kmsg.CreateTopicsRequest)
 		if !ok {
 			return
 		}
@@ -43,8 +45,8 @@ func rejectsAtCreation(key string) imitation {
 
 // locksTopicConfigs rejects changes that set or reset one of the configs on an existing topic.
 func locksTopicConfigs(keys ...string) imitation {
-	return func(e *exchange) {
-		request, ok := e.request.(*kmsg.IncrementalAlterConfigsRequest)
+	return func(e *testbed.Exchange) {
+		request, ok := e.Request.(*kmsg.IncrementalAlterConfigsRequest)
 		if !ok {
 			return
 		}
@@ -66,7 +68,7 @@ func locksTopicConfigs(keys ...string) imitation {
 		}
 
 		request.Resources = accepted
-		onResponse(e, func(response *kmsg.IncrementalAlterConfigsResponse) {
+		testbed.OnResponse(e, func(response *kmsg.IncrementalAlterConfigsResponse) {
 			response.Resources = append(response.Resources, rejected...)
 		})
 	}
@@ -76,8 +78,8 @@ func locksTopicConfigs(keys ...string) imitation {
 func dropsTopicConfigs(keys ...string) imitation {
 	dropped := func(key string) bool { return slices.Contains(keys, key) }
 
-	return func(e *exchange) {
-		switch request := e.request.(type) {
+	return func(e *testbed.Exchange) {
+		switch request := e.Request.(type) {
 		case *kmsg.CreateTopicsRequest:
 			for i, t := range request.Topics {
 				request.Topics[i].Configs = slices.DeleteFunc(t.Configs, func(c newTopicConfig) bool { return dropped(c.Name) })
@@ -92,12 +94,12 @@ func dropsTopicConfigs(keys ...string) imitation {
 			}
 		}
 
-		onResponse(e, func(response *kmsg.CreateTopicsResponse) {
+		testbed.OnResponse(e, func(response *kmsg.CreateTopicsResponse) {
 			for i, t := range response.Topics {
 				response.Topics[i].Configs = slices.DeleteFunc(t.Configs, func(c createdTopicConfig) bool { return dropped(c.Name) })
 			}
 		})
-		onResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+		testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
 			for i, r := range response.Resources {
 				response.Resources[i].Configs = slices.DeleteFunc(r.Configs, func(c describedConfig) bool { return dropped(c.Name) })
 			}
@@ -107,8 +109,8 @@ func dropsTopicConfigs(keys ...string) imitation {
 
 // reportsAsDefault describes a config as not set if it is set to its default value.
 func reportsAsDefault(key, value string) imitation {
-	return func(e *exchange) {
-		onResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+	return func(e *testbed.Exchange) {
+		testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
 			for _, resource := range response.Resources {
 				for i, c := range resource.Configs {
 					if c.Name == key && c.Value != nil && *c.Value == value {

@@ -1,19 +1,30 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package testbed
+package platformprofile
 
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// Platform lists how a managed service or another broker differs from Apache Kafka, according to
-// public sources. [Recorder.Imitate] shows these differences in front of real brokers. No profile
-// was compared with a running instance of its platform.
-type Platform struct {
+// Profile lists how a managed service or another broker differs from Apache Kafka, according to
+// public sources. No profile was compared with a running instance of its platform.
+type Profile struct {
 	Name      string
 	behaviors []behavior
 }
+
+// Imitate applies all differences of the platform to an exchange.
+func (p Profile) Imitate(e *testbed.Exchange) {
+	for _, b := range p.behaviors {
+		b.imitate(e)
+	}
+}
+
+// imitation changes the request of an exchange, or its response.
+type imitation func(*testbed.Exchange)
 
 // behavior is one difference from Apache Kafka.
 type behavior struct {
@@ -30,24 +41,24 @@ const (
 	autoMQController = "https://github.com/AutoMQ/automq, createTopics in ReplicationControlManager.java"
 )
 
-// Platforms are all profiles.
-var Platforms = []Platform{
+// All lists the profiles.
+var All = []Profile{
 	Aiven, AutoMQ, ConfluentCloud, EventHubs, GoogleManagedKafka, MSKServerless, Redpanda, WarpStream,
 }
 
 // Aiven imitates Aiven for Apache Kafka with Aiven's own authorizer.
-var Aiven = Platform{"Aiven", []behavior{
+var Aiven = Profile{"Aiven", []behavior{
 	{ignoresACLWrites, "https://github.com/Aiven-Open/auth-for-apache-kafka, createAcls of the authorizer"},
 }}
 
 // AutoMQ imitates AutoMQ.
-var AutoMQ = Platform{"AutoMQ", []behavior{
+var AutoMQ = Profile{"AutoMQ", []behavior{
 	{forcesReplicationFactor(1), autoMQController},
 	{addsTopicConfig("min.insync.replicas", "1"), autoMQController},
 }}
 
 // ConfluentCloud imitates Confluent Cloud.
-var ConfluentCloud = Platform{"Confluent Cloud", []behavior{
+var ConfluentCloud = Profile{"Confluent Cloud", []behavior{
 	{listsServiceAccountsByNumber, "https://github.com/michelin/ns4kafka, AccessControlEntryAsyncExecutor.java"},
 	{
 		requiresReplicationFactor(kerr.PolicyViolation, "Topic replication factor must be 3", 3),
@@ -57,7 +68,7 @@ var ConfluentCloud = Platform{"Confluent Cloud", []behavior{
 }}
 
 // EventHubs imitates Azure Event Hubs.
-var EventHubs = Platform{"Event Hubs", []behavior{
+var EventHubs = Profile{"Event Hubs", []behavior{
 	{hidesReplicas, "https://github.com/tchiotludo/akhq/pull/1388"},
 	{showsOneBroker, "https://github.com/confluentinc/librdkafka/issues/2755"},
 	{
@@ -68,13 +79,13 @@ var EventHubs = Platform{"Event Hubs", []behavior{
 }}
 
 // GoogleManagedKafka imitates Google Cloud Managed Service for Apache Kafka.
-var GoogleManagedKafka = Platform{"Google", []behavior{
+var GoogleManagedKafka = Profile{"Google", []behavior{
 	{rejectsAtCreation("segment.bytes"), unconfirmed + "https://github.com/karafka/karafka-web/issues/567"},
 	{locksTopicConfigs("segment.bytes"), unconfirmed + "https://github.com/karafka/karafka-web/issues/567"},
 }}
 
 // MSKServerless imitates Amazon MSK Serverless. The list of its APIs is from 2022.
-var MSKServerless = Platform{"MSK Serverless", []behavior{
+var MSKServerless = Profile{"MSK Serverless", []behavior{
 	{lacks(kmsg.AlterPartitionAssignments), "https://github.com/segmentio/topicctl/issues/69"},
 	{limitsVersion(kmsg.Metadata, 11), "https://github.com/segmentio/topicctl/issues/69"},
 	{lacks(kmsg.DescribeLogDirs), "https://github.com/provectus/kafka-ui/issues/3331"},
@@ -90,7 +101,7 @@ var MSKServerless = Platform{"MSK Serverless", []behavior{
 }}
 
 // Redpanda imitates Redpanda. Current releases may have more APIs and configs than the sources.
-var Redpanda = Platform{"Redpanda", []behavior{
+var Redpanda = Profile{"Redpanda", []behavior{
 	{lacks(kmsg.ElectLeaders), redpandaHandlers + "handlers.h"},
 	{lacksAPIsAfter(kmsg.AlterClientQuotas), redpandaHandlers + "handlers.h (it has later ones for transactions)"},
 	{limitsVersion(kmsg.Metadata, 8), unconfirmed + redpandaHandlers + "metadata.h"},
@@ -112,7 +123,7 @@ var Redpanda = Platform{"Redpanda", []behavior{
 }}
 
 // WarpStream imitates WarpStream.
-var WarpStream = Platform{"WarpStream", []behavior{
+var WarpStream = Profile{"WarpStream", []behavior{
 	{
 		lacks(
 			kmsg.DescribeLogDirs, kmsg.ElectLeaders, kmsg.IncrementalAlterConfigs, kmsg.AlterPartitionAssignments,
