@@ -53,6 +53,27 @@ func (b bench) create(name string, replicas lists) {
 	b.cluster.WaitTopic(b.t, name, int32(len(replicas)))
 }
 
+// addPartition adds a partition with these replicas, like another tool.
+func (b bench) addPartition(topic string, replicas ...int32) {
+	b.t.Helper()
+	count := int32(len(b.describe(topic).Partitions)) + 1
+	request := kmsg.NewPtrCreatePartitionsRequest()
+	request.Topics = []kmsg.CreatePartitionsRequestTopic{{
+		Topic:      topic,
+		Count:      count,
+		Assignment: []kmsg.CreatePartitionsRequestTopicAssignment{{Replicas: replicas}},
+	}}
+
+	response, err := request.RequestWith(b.t.Context(), b.client)
+	if err == nil {
+		err = kerr.ErrorForCode(response.Topics[0].ErrorCode)
+	}
+	if err != nil {
+		b.t.Fatalf("Add a partition to topic %q: %v", topic, err)
+	}
+	b.cluster.WaitTopic(b.t, topic, count)
+}
+
 // fill writes incompressible data to every partition, more than a follower gets with its first
 // fetch.
 func (b bench) fill(topic string, partitions int) {

@@ -321,6 +321,35 @@ func TestThrottleOfAKilledApplyIsRemoved(t *testing.T) {
 	b.untouched()
 }
 
+// An apply was killed while it moved a partition that it had added, so state does not have the
+// partition. The next plan shows the reassignment, and apply removes its throttle.
+func TestThrottleOfAKilledApplyIsRemovedFromANewPartition(t *testing.T) {
+	b := newBench(t)
+	b.unlimited()
+	topic := b.topic(lists{{1, 2}})
+	r := b.imported(topic)
+
+	b.addPartition(topic, 2, 3)
+	b.fillPartition(topic, 1)
+	b.setLists(topic, "1:2,1:3", "1:1")
+	for _, id := range []int32{1, 2, 3} {
+		b.setRates(id, "1000")
+	}
+	b.reassign(topic, map[int32][]int32{1: {2, 1}})
+
+	want := lists{{1, 2}, {2, 1}}
+	b.throttledTo(50_000_000)
+	p := b.tf.Plan(r, explicit(topic, want))
+	planned(t, p, acctest.Update, want)
+	mentions(t, warned(t, p.Diagnostics, "New replica assignment"), "Partitions [1] are already being moved to these replicas")
+
+	b.tf.ApplyPlan(p).NoErrors(t)
+	inState(t, r, want, false)
+	b.has(topic, want)
+	b.untouched()
+	b.tf.Empty(r, explicit(topic, want))
+}
+
 // Throttled replicas that no reassignment needs are shown as pending. The next apply removes them,
 // and removes rates that are the same as the configured one. A warning names other rates, which
 // stay. A "*" stays as it is.

@@ -190,8 +190,10 @@ func (p *Part) Refresh(ctx context.Context, topic string, state Fields, private 
 		diags.AddError(fmt.Sprintf("Cannot read the replicas of topic %q", topic), explain(err))
 		return unchanged, true, diags
 	}
-	if known == nil {
-		known = s.former() // the targets of another tool's reassignments would look like those of an earlier apply
+	// State lacks new partitions, and after an import all of them. With the targets of their reassignments in state,
+	// the next plan would not show that these are still in progress.
+	if former := s.former(); len(known) < len(former) {
+		known = append(known, former[len(known):]...)
 	}
 	return refreshed(s, known, state, private, &diags), true, diags
 }
