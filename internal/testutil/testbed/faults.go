@@ -100,10 +100,12 @@ func (f *Faults) Disconnect(broker int, on bool) error {
 			p.Stop()
 			return nil
 		}
-		if err := p.Start(); err != nil && !errors.Is(err, toxiproxy.ErrProxyAlreadyStarted) {
-			return err
-		}
-		return nil
+		return listenWhenFree(func(context.Context) error {
+			if err := p.Start(); !errors.Is(err, toxiproxy.ErrProxyAlreadyStarted) {
+				return err
+			}
+			return nil
+		})
 	})
 }
 

@@ -3,6 +3,7 @@
 package testbed
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -73,6 +74,14 @@ func (p *portBlocks) lockBlock() error {
 		}
 	}
 	return errors.New("no free port on " + loopback)
+}
+
+// listenWhenFree calls listen until it succeeds. A port can be in use for a moment after its listener
+// was closed, because a child process has copies of all sockets until it runs its program.
+func listenWhenFree(listen func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout)
+	defer cancel()
+	return poll(ctx, func() error { return listen(ctx) })
 }
 
 func isFree(port int) bool {

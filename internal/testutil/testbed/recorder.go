@@ -224,7 +224,11 @@ func (p *brokerProxy) listen() error {
 		}
 		p.port = port
 	}
-	listener, err := (&net.ListenConfig{}).Listen(context.Background(), "tcp", p.address())
+	var listener net.Listener
+	err := listenWhenFree(func(ctx context.Context) (err error) {
+		listener, err = (&net.ListenConfig{}).Listen(ctx, "tcp", p.address())
+		return err
+	})
 	if err != nil {
 		return err
 	}

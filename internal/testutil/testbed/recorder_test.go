@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os/exec"
 	"slices"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -302,5 +304,26 @@ func TestRecorderHangsRefusesAndHeals(t *testing.T) {
 	}
 	if err := r.Hang(9); err == nil {
 		t.Error("a broker that is not there can hang")
+	}
+}
+
+// A child process has copies of all sockets until it runs its program. That keeps the port of a
+// closed listener in use.
+func TestProxiesListenWhileProcessesStart(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	var starting sync.WaitGroup
+	defer starting.Wait()
+	defer stop()
+	starting.Go(func() {
+		for ctx.Err() == nil {
+			_ = exec.CommandContext(ctx, "true").Run()
+		}
+	})
+
+	r := record(t, []Broker{{ID: 1}})
+	for range 100 {
+		if err := errors.Join(r.Refuse(1), r.Heal(1)); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
