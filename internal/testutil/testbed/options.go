@@ -2,7 +2,10 @@
 
 package testbed
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+)
 
 // DefaultVersion is the default Kafka version.
 const DefaultVersion = "4.4.0"
@@ -38,6 +41,23 @@ type Options struct {
 	// Ports are the local client ports of brokers 1, 2, 3 and so on. A missing or zero port means
 	// any free port.
 	Ports []int
+}
+
+// withoutPeriodicWork turns off the tasks of the controller that disturb tests, unless
+// ServerProperties has their settings.
+func (o Options) withoutPeriodicWork() Options {
+	// Every five minutes, Kafka would elect preferred leaders in the middle of some test.
+	properties := map[string]string{"auto.leader.rebalance.enable": "false"}
+
+	// Replicating empty metadata records takes nearly all CPU time of an idle cluster. Before Kafka
+	// 4.1, brokers need them to see a change soon (KIP-1166).
+	if o.Version == "" || o.Version == DefaultVersion {
+		properties["metadata.max.idle.interval.ms"] = "0"
+	}
+
+	maps.Copy(properties, o.ServerProperties)
+	o.ServerProperties = properties
+	return o
 }
 
 func (o Options) withDefaults() (Options, error) {

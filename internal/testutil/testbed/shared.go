@@ -23,6 +23,7 @@ func UsesDocker() bool { return os.Getenv(EnvWay) == "docker" }
 // is installed. Otherwise, it starts the cluster on the JVM like [Start]. If neither is installed,
 // it returns an error of one line.
 func StartShared(ctx context.Context, o Options) (*Cluster, error) {
+	o = o.withoutPeriodicWork()
 	if UsesDocker() {
 		return StartDocker(ctx, o)
 	}
