@@ -237,9 +237,7 @@ func TestErrorExplainsAThrottleBelowTheProduceRate(t *testing.T) {
 	mentions(t, e, topic, "has stalled", "per second are copied, but producers write", "The throttle is 68 KiB per second", "Raise throttle_bytes_per_second", "were cancelled")
 	t.Log(e.Detail)
 	b.at(topic, lists{{1, 2}})
-	if left := b.throttleKeys(); left != "" {
-		t.Errorf("Kafka's own tool still shows\n%s", left)
-	}
+	b.untouched()
 }
 
 // produceSlowly writes half a megabyte per second to partition 0 until the context ends.

@@ -4,12 +4,14 @@ package topicassignment_test
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -99,18 +101,38 @@ func (b bench) watchMoves(leaders map[string][]int32) (stop func() (most copiesA
 	return func() (copiesAt, int) { cancel(); <-done; return most, samples }
 }
 
-// throttleKeys returns the replication throttles that Kafka's own tool finds on brokers and topics.
+// throttleKeys returns the replication throttles that are set on any broker or topic, one on a line.
 func (b bench) throttleKeys() string {
 	b.t.Helper()
+	ctx := b.t.Context()
+	// The metadata of the admin client may be a few seconds old.
+	metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, b.client.SeedBrokers()[0])
+	if err != nil {
+		b.t.Fatalf("List the topics: %v", err)
+	}
+
+	var topics []string
+	for _, topic := range metadata.Topics {
+		topics = append(topics, *topic.Topic)
+	}
+	var brokers []int32
+	for _, broker := range metadata.Brokers {
+		brokers = append(brokers, broker.NodeID)
+	}
+	ofTopics, topicsErr := b.admin.DescribeTopicConfigs(ctx, topics...)
+	ofBrokers, brokersErr := b.admin.DescribeBrokerConfigs(ctx, brokers...)
+	if err := errors.Join(topicsErr, brokersErr); err != nil {
+		b.t.Fatalf("Describe the configs: %v", err)
+	}
+
 	var all []string
-	for _, kind := range []string{"topics", "brokers"} {
-		out, err := b.cluster.RunTool(b.t.Context(), "org.apache.kafka.tools.ConfigCommand", "--bootstrap-server", b.cluster.BootstrapServers()[0], "--describe", "--entity-type", kind)
-		if err != nil {
-			b.t.Fatal(err)
+	for _, described := range slices.Concat(ofTopics, ofBrokers) {
+		if described.Err != nil && !errors.Is(described.Err, kerr.UnknownTopicOrPartition) {
+			b.t.Fatalf("Describe the configs of %s: %v", described.Name, described.Err)
 		}
-		for line := range strings.Lines(out) {
-			if strings.Contains(line, "replication.throttled") {
-				all = append(all, strings.TrimSpace(line))
+		for _, c := range described.Configs {
+			if strings.Contains(c.Key, "replication.throttled") && c.Source != kmsg.ConfigSourceDefaultConfig {
+				all = append(all, described.Name+": "+c.Key+"="+c.MaybeValue())
 			}
 		}
 	}

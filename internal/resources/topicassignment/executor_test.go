@@ -100,9 +100,7 @@ func TestManyTopicsKeepTheLimitAndShareRequests(t *testing.T) {
 		next := func(n int32) int32 { return (first+n-1)%5 + 1 }
 		b.has(topic, slices.Repeat(lists{{first, next(2)}, {next(1), next(3)}}, len(leaders[topic])/2))
 	}
-	if left := b.throttleKeys(); left != "" {
-		t.Errorf("Kafka's own tool still shows\n%s", left)
-	}
+	b.untouched()
 }
 
 func alterResources(alter *kmsg.IncrementalAlterConfigsRequest, ok bool) []kmsg.IncrementalAlterConfigsRequestResource {

@@ -65,8 +65,6 @@ func TestAccTopicAssignment_killed(t *testing.T) {
 		b.has(topic, want)
 		b.led(topic)
 	}
-	if left := b.throttleKeys(); left != "" {
-		t.Errorf("Kafka's own tool still shows\n%s", left)
-	}
+	b.untouched()
 	w.Run("plan", "-no-color", "-detailed-exitcode").Exits(cli.NoChanges)
 }

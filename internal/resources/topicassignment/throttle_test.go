@@ -109,11 +109,11 @@ func (b bench) setRates(id int32, bytesPerSecond string) {
 	})
 }
 
-// untouched fails the test if Kafka's own tool finds a throttle.
+// untouched fails the test if a broker or a topic has a throttle.
 func (b bench) untouched() {
 	b.t.Helper()
 	if left := b.throttleKeys(); left != "" {
-		b.t.Errorf("Kafka's own tool still shows:\n%s", left)
+		b.t.Errorf("These throttles are left:\n%s", left)
 	}
 }
 
