@@ -34,8 +34,18 @@ func allow(t testing.TB, changes values) values {
 }
 
 // stored returns the ACLs of the test's user on every broker, in the notation of the import id
-// without the user.
+// without the user. It fails the test if the brokers differ.
 func stored(t testing.TB, h *acctest.Harness) []string {
+	t.Helper()
+	all, err := agreed(t, h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+// agreed is stored for a change that may not have reached all brokers. It returns an error until then.
+func agreed(t testing.TB, h *acctest.Harness) ([]string, error) {
 	t.Helper()
 	var all []string
 	for i, b := range h.Cluster.Brokers() {
@@ -55,11 +65,11 @@ func stored(t testing.TB, h *acctest.Harness) []string {
 		}
 		slices.Sort(here)
 		if i > 0 && !slices.Equal(here, all) {
-			t.Fatalf("Broker %d lists %q, others %q", b.ID, here, all)
+			return nil, fmt.Errorf("broker %d lists %q, others %q", b.ID, here, all)
 		}
 		all = here
 	}
-	return all
+	return all, nil
 }
 
 func expect(t testing.TB, h *acctest.Harness, want ...string) {
@@ -210,10 +220,11 @@ func TestACLsThatDifferInOneFieldAreSeparate(t *testing.T) {
 		t.Fatalf("%v: %v", deleted, err)
 	}
 	h.WaitFor("the deletion", func(context.Context) error {
-		if n := len(stored(t, h)); n != len(configs)-2 { // without the ACL of the other principal
-			return fmt.Errorf("%d ACLs", n)
+		left, err := agreed(t, h)
+		if err == nil && len(left) != len(configs)-2 { // without the ACL of the other principal
+			return fmt.Errorf("%d ACLs", len(left))
 		}
-		return nil
+		return err
 	})
 	w := h.Walk()
 	for i, r := range all {
@@ -245,10 +256,11 @@ func TestNeighboursSurviveADestroy(t *testing.T) {
 	}
 	h.Destroy(r)
 	h.WaitFor("only the neighbours", func(context.Context) error {
-		if left := stored(t, h); len(left) != 4 || slices.ContainsFunc(left, func(acl string) bool { return strings.Contains(acl, " READ ") }) {
+		left, err := agreed(t, h)
+		if err == nil && (len(left) != 4 || slices.ContainsFunc(left, func(acl string) bool { return strings.Contains(acl, " READ ") })) {
 			return fmt.Errorf("%q", left)
 		}
-		return nil
+		return err
 	})
 }
 
