@@ -102,6 +102,7 @@ func hidesReplicas(e *testbed.Exchange) {
 // showsOneBroker reports a single broker with the ID 0 that leads all partitions.
 func showsOneBroker(e *testbed.Exchange) {
 	describesBrokerZero(e)
+	listsOffsetsOfAllPartitions(e)
 	testbed.OnResponse(e, func(response *kmsg.MetadataResponse) {
 		broker := slices.MinFunc(response.Brokers, func(a, b kmsg.MetadataResponseBroker) int {
 			return cmp.Compare(a.NodeID, b.NodeID)
@@ -112,6 +113,20 @@ func showsOneBroker(e *testbed.Exchange) {
 		for _, topic := range response.Topics {
 			for i := range topic.Partitions {
 				topic.Partitions[i].Leader = 0
+			}
+		}
+	})
+}
+
+// listsOffsetsOfAllPartitions reports partitions as empty if another real broker leads them. Clients
+// cannot reach that broker.
+func listsOffsetsOfAllPartitions(e *testbed.Exchange) {
+	testbed.OnResponse(e, func(response *kmsg.ListOffsetsResponse) {
+		for _, topic := range response.Topics {
+			for i, partition := range topic.Partitions {
+				if partition.ErrorCode == kerr.NotLeaderForPartition.Code {
+					topic.Partitions[i].ErrorCode, topic.Partitions[i].Offset = 0, 0
+				}
 			}
 		}
 	})
