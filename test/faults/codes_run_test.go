@@ -287,11 +287,7 @@ func (r trial) inject(h *acctest.Harness) (stop func()) {
 
 func (r trial) run(t *testing.T) {
 	t.Helper()
-	cluster := testbed.Shared
-	if slices.Contains([]kmsg.Key{kmsg.DescribeACLs, kmsg.CreateACLs, kmsg.DeleteACLs}, r.request) {
-		cluster = own.Cluster
-	}
-	h := acctest.NewHarness(t, cluster(t))
+	h := acctest.NewHarness(t, testbed.Shared(t))
 	h.Provider["plan_validation"] = "off"
 	if r.lasts {
 		h.Provider["request_timeout"] = "3s"
