@@ -35,10 +35,11 @@ export CHECKPOINT_DISABLE := 1
 export GOGC ?= 400
 
 # make lint runs go vet. Tests wait for brokers, so two cores can run the tests of four packages. The
-# longest packages start first.
+# longest packages start first, so that none of them waits alone at the end.
 gotest = $(call tool,gotestsum) --format-icons=text --format-hide-empty-pkg --hide-summary=skipped -- \
   -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 40m -p 4 -parallel $(PARALLEL)
-longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic testutil/testbed kafkaapi reassign/throttle) ./test/permissions
+longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic \
+  kafkaapi reassign/throttle provider testutil/testbed) $(addprefix ./test/,permissions faults platforms docs)
 
 # CLI=tofu runs acceptance tests with OpenTofu, CLI=terraform with Terraform. Without it the first
 # that is installed is used.
