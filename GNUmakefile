@@ -203,7 +203,7 @@ COMPAT ?= 1
 # In the package's own directory, as go test shows what a package that passed has printed there
 # only.
 .PHONY: test-compat
-test-compat: have-jvm ## The config suites on Kafka 4.4, 4.0, 3.9, 3.0 and 2.2, KRaft and ZooKeeper, and a table of the outcomes
+test-compat: have-jvm ## The config suites on Kafka 4.4, 4.0, 3.9 and 2.2, KRaft and ZooKeeper, plans on 3.0, and a table of the outcomes
 	@cd test/compat && COMPAT='$(COMPAT)' go test -vet=off -count=1 -timeout 60m -run '^TestCompat$$'
 
 # The seed of a failed run is in its name: make test-faults RUNS=1 CLI_RUNS=0 SEED=42.
@@ -255,7 +255,7 @@ bench-quick: have-jvm $(EMPTY_TFRC) ## The same for a few topics, once: that the
 ##@ Brokers
 
 .PHONY: demo
-demo: ## Three real brokers, a plan, an apply, a drift and its repair, in under three minutes
+demo: ## Three real brokers, a plan, an apply, a drift and its repair
 	@jvm="java mvn"; { ! command -v java && docker info; } > /dev/null 2>&1 && jvm=""; tools/install-missing.sh go $$jvm
 	@go build -o $(BIN)/demo ./tools/cmd/demo && exec $(BIN)/demo $(DEMO)
 
