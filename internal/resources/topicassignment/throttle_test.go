@@ -326,28 +326,31 @@ func TestThrottleOfAKilledApplyIsRemoved(t *testing.T) {
 func TestThrottleOfAKilledApplyIsRemovedFromANewPartition(t *testing.T) {
 	b := newBench(t)
 	b.unlimited()
-	topic := b.topic(lists{{1, 2}})
-	r := b.imported(topic)
+	topic := b.topic(lists{{1}, {2}})
+	r, config := b.imported(topic), computed(topic, 3, 2)
+	want := listsOf(t, b.tf.Plan(r, config).After["assignment"])
 
-	b.addPartition(topic, 2, 3)
-	b.fillPartition(topic, 1)
-	b.setLists(topic, "1:2,1:3", "1:1")
-	for _, id := range []int32{1, 2, 3} {
-		b.setRates(id, "1000")
-	}
-	b.reassign(topic, map[int32][]int32{1: {2, 1}})
+	// These are the steps of the killed apply.
+	leader, follower := want[2][0], want[2][1]
+	b.addPartition(topic, leader)
+	b.reassign(topic, map[int32][]int32{0: want[0], 1: want[1]})
+	b.has(topic, lists{want[0], want[1], {leader}})
+	b.fillPartition(topic, 2)
+	b.setLists(topic, fmt.Sprint("2:", leader), fmt.Sprint("2:", follower))
+	b.setRates(leader, "1000")
+	b.setRates(follower, "1000")
+	b.reassign(topic, map[int32][]int32{2: want[2]})
 
-	want := lists{{1, 2}, {2, 1}}
 	b.throttledTo(50_000_000)
-	p := b.tf.Plan(r, explicit(topic, want))
+	p := b.tf.Plan(r, config)
 	planned(t, p, acctest.Update, want)
-	mentions(t, warned(t, p.Diagnostics, "New replica assignment"), "Partitions [1] are already being moved to these replicas")
+	mentions(t, warned(t, p.Diagnostics, "New replica assignment"), "Partitions [2] are already being moved to these replicas")
 
 	b.tf.ApplyPlan(p).NoErrors(t)
 	inState(t, r, want, false)
 	b.has(topic, want)
 	b.untouched()
-	b.tf.Empty(r, explicit(topic, want))
+	b.tf.Empty(r, config)
 }
 
 // Throttled replicas that no reassignment needs are shown as pending. The next apply removes them,
