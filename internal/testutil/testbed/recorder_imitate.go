@@ -36,7 +36,7 @@ func OnResponse[R kmsg.Response](e *Exchange, edit func(R)) {
 	})
 }
 
-// imitate returns the frame to forward and its verdict, as the platform changes them.
+// imitate returns the frame to forward and its verdict after the changes of the platform.
 func (r *Recorder) imitate(broker int, frame []byte, verdict Verdict) ([]byte, Verdict) {
 	r.mu.Lock()
 	platform := r.platform
