@@ -306,7 +306,7 @@ have-jvm:
 # The race detector needs a C compiler. With Docker, Java still builds the policy and runs Kafka's tools.
 .PHONY: have-test-tools
 have-test-tools:
-	@tools/install-missing.sh go gcc ps kerberos java mvn
+	@tools/install-missing.sh go gcc ps kerberos jq java mvn
 
 $(EMPTY_TFRC):
 	@mkdir -p $(@D)

@@ -6,7 +6,7 @@
 #   tools/install-missing.sh go gcc java mvn ps kerberos
 #
 # It uses apt as root on Debian or Ubuntu. Elsewhere it names what to install, in one line, and
-# fails. Kerberos is optional: the tests that need it are skipped without it.
+# fails. Kerberos and jq are optional: the tests that need them are skipped without them.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -72,7 +72,7 @@ describe_missing() {
 check_missing() {
   local program
   for program in "${missing[@]}"; do
-    if [ "$program" != kerberos ]; then
+    if [ "$program" != kerberos ] && [ "$program" != jq ]; then
       [ -z "$temporary" ] || grep '^[EW]: ' "$temporary/log" | tail -n 5 >&2
       echo "$1: $(describe_missing)" >&2
       exit 1
