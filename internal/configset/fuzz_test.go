@@ -39,7 +39,7 @@ func FuzzGlobs(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, pattern, key, more string) {
 		if strings.TrimSpace(pattern) == "" {
-			t.Skip("not malformed, but a mistake")
+			t.Skip("did not run: the pattern is blank")
 		}
 		matches := Globs{pattern}.Match(key)
 		switch err := CheckGlob(pattern); {

@@ -104,7 +104,7 @@ func (w *Workspace) NeedsTerraform(minor int, feature string) {
 	version, _, _ := strings.Cut(w.Run("version").Succeeds().Stdout, "\n")
 	var major, has int
 	if n, _ := fmt.Sscanf(version, "Terraform v%d.%d", &major, &has); n < 2 || major == 1 && has < minor {
-		w.t.Skipf("did not run: %s need Terraform 1.%d or later, and this is %s", feature, minor, version)
+		w.t.Skipf("did not run on %s: the test of %s needs HashiCorp's Terraform 1.%d or later", version, feature, minor)
 	}
 }
 
