@@ -103,3 +103,13 @@ func TestNewACL(t *testing.T) {
 		}
 	}
 }
+
+// The user "tf" may be another one than the certificate "CN=tf,O=shop". Only an Allow shows that brokers map the name.
+func TestDenyOfASimilarUserDoesNotHideALockout(t *testing.T) {
+	facts := clusterWith(terraform, "Allow * All Cluster kafka-cluster", "Deny tf All Topic payments")
+
+	const want = "lockout:user/CN=tf"
+	if got := verdicts(facts.Addition(entry("Deny CN=tf,O=shop All Topic orders"))); !strings.HasPrefix(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -88,19 +88,19 @@ type Authorizer struct {
 }
 
 // NewAuthorizer indexes the ACLs that Terraform has listed. Of the names that brokers may give Terraform, it takes
-// the first one that has an ACL.
+// the first one that has an Allow. A Deny does not explain its access, and may be meant for another user.
 func NewAuthorizer(acls []ACL, self Self) Authorizer {
 	a := Authorizer{byScope: map[scope][]ACL{}, self: self}
 	for _, acl := range acls {
 		a.byScope[acl.scope()] = append(a.byScope[acl.scope()], acl)
 	}
 
-	hasACL := func(name string) bool {
+	hasAllow := func(name string) bool {
 		principal := "User:" + name
-		return slices.ContainsFunc(acls, func(acl ACL) bool { return acl.Principal == principal })
+		return slices.ContainsFunc(acls, func(acl ACL) bool { return acl.Principal == principal && acl.Permission == allow })
 	}
 	if len(self.Names) > 0 {
-		a.principal = "User:" + self.Names[max(0, slices.IndexFunc(self.Names, hasACL))]
+		a.principal = "User:" + self.Names[max(0, slices.IndexFunc(self.Names, hasAllow))]
 	}
 	return a
 }
