@@ -21,6 +21,8 @@ const envCommand = "TESTBED_TEST_COMMAND"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(envCommand) != "" {
+		// 39092 is in the range for outgoing connections, so another test could take it during the start.
+		preferredPorts = nil
 		os.Exit(command(context.Background(), os.Args[1:]))
 	}
 	os.Exit(m.Run())
