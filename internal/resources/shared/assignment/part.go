@@ -192,8 +192,8 @@ func (p *Part) Refresh(ctx context.Context, topic string, state Fields, private 
 	}
 	// State lacks new partitions, and after an import all of them. With the targets of their reassignments in state,
 	// the next plan would not show that these are still in progress.
-	if former := s.former(); len(known) < len(former) {
-		known = append(known, former[len(known):]...)
+	if len(known) < len(s.target) {
+		known = append(known, s.former()[len(known):]...)
 	}
 	return refreshed(s, known, state, private, &diags), true, diags
 }
