@@ -27,11 +27,19 @@ type Snapshot struct {
 	MovingErr error
 }
 
+// Kafka has the requests of a reading; *kafkaapi.Client implements it.
+type Kafka interface {
+	RegisteredBrokers(ctx context.Context) (all []kafkaapi.Broker, complete bool, err error)
+	AllReassignments(ctx context.Context) (map[string]map[int32]kafkaapi.Reassignment, error)
+	AllTopics(ctx context.Context) ([]kafkaapi.TopicDescription, error)
+	DescribeAllReplicas(ctx context.Context, brokers []int32) []kafkaapi.BrokerLogDirs
+}
+
 // logDirsTimeout limits the wait for a broker that hangs.
 const logDirsTimeout = 10 * time.Second
 
 // Read fails only if the cluster lists no brokers or topics. Other errors are in the snapshot.
-func Read(ctx context.Context, kafka *kafkaapi.Client) (s Snapshot, err error) {
+func Read(ctx context.Context, kafka Kafka) (s Snapshot, err error) {
 	if s.Brokers, _, err = kafka.RegisteredBrokers(ctx); err != nil {
 		return s, err
 	}

@@ -34,6 +34,7 @@ const (
 // applying is one create or update.
 type applying struct {
 	run            *runstate.Run
+	kafka          Kafka
 	goal           goal
 	onInterruption reassign.Interruption
 	// creates: there is no state, so an interrupted apply before this one has noted no rates.
@@ -50,7 +51,7 @@ type applying struct {
 // after each round, so its last reading shows what is left.
 func (a *applying) balance(ctx context.Context) {
 	w := a.decide(ctx)
-	if w != nil && w.isPending() && isDenied(ctx, a.run) {
+	if w != nil && w.isPending() && isDenied(ctx, a.kafka) {
 		a.diags.AddError(failureSummary, deniedText+" Nothing was written. Grant it, or connect as another principal.")
 		return
 	}
@@ -73,7 +74,7 @@ func (a *applying) balance(ctx context.Context) {
 
 // decide reads the cluster and returns the work, or nil after an error.
 func (a *applying) decide(ctx context.Context) *work {
-	c, err := readSettled(ctx, a.run.Kafka, a.goal.keep)
+	c, err := readSettled(ctx, a.kafka, a.goal.keep)
 	if err != nil {
 		a.diags.Append(readFailure(err))
 		return nil
@@ -141,7 +142,7 @@ func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartition
 	var reasons []string
 
 	for _, batch := range batchesOf(partitions) {
-		rejected, err := a.run.Kafka.ElectPreferredLeaders(ctx, batch)
+		rejected, err := a.kafka.ElectPreferredLeaders(ctx, batch)
 		if err != nil {
 			a.diags.AddError(failureSummary, "The leaders were not elected. "+explain(err))
 			return
@@ -159,7 +160,7 @@ func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartition
 	}
 
 	if len(elected) > 0 {
-		a.run.Kafka.AwaitPreferredLeaders(ctx, elected)
+		a.kafka.AwaitPreferredLeaders(ctx, elected)
 	}
 	if len(reasons) > 0 {
 		a.diags.AddWarning("Some leaders were not elected", firstOf(reasons)+"\n\nThe next apply tries again.")

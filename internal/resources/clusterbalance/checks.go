@@ -22,7 +22,7 @@ import (
 
 // review returns the warning of a plan with changes, its risks and its errors.
 func (r *Resource) review(ctx context.Context, g goal, noted throttle.Rates) diag.Diagnostics {
-	c, err := readCluster(ctx, r.run.Kafka, g.keep)
+	c, err := readCluster(ctx, r.kafka(), g.keep)
 	if err != nil {
 		return diag.Diagnostics{readFailure(err)}
 	}
@@ -40,11 +40,11 @@ func (r *Resource) review(ctx context.Context, g goal, noted throttle.Rates) dia
 // conditionsOf reads the rates and the permission with which the work would be done.
 func (r *Resource) conditionsOf(ctx context.Context, w *work) conditions {
 	c := conditions{applies: true, throttle: r.run.Reassignment.ThrottleBytesPerSecond, isThrottleUnknown: r.run.ThrottleUnknown}
-	c.isDenied = w.isPending() && isDenied(ctx, r.run)
+	c.isDenied = w.isPending() && isDenied(ctx, r.kafka())
 
 	if c.throttle > 0 && len(w.jobs()) > 0 {
 		well := w.brokersWhere(func(b *broker) bool { return b.trouble == "" })
-		c.limits = throttle.ReadLimits(ctx, r.run.Kafka, well, c.throttle, w.rates, w.resumedBrokers())
+		c.limits = throttle.ReadLimits(ctx, r.kafka(), well, c.throttle, w.rates, w.resumedBrokers())
 	}
 	return c
 }
@@ -65,14 +65,14 @@ func (w *work) resumedBrokers() []int32 {
 const deniedText = "Moving replicas and electing leaders needs ALTER on Cluster, which the principal of this provider lacks."
 
 // isDenied reports whether the principal is known to lack ALTER on Cluster.
-func isDenied(ctx context.Context, run *runstate.Run) bool {
-	may, err := run.Kafka.MayAlterCluster(ctx)
+func isDenied(ctx context.Context, kafka Kafka) bool {
+	may, err := kafka.MayAlterCluster(ctx)
 	return err == nil && !may
 }
 
 // explainShortfalls returns the warning of a plan without changes whose goal is not reached.
 func (r *Resource) explainShortfalls(ctx context.Context, g goal) diag.Diagnostics {
-	c, err := readCluster(ctx, r.run.Kafka, g.keep)
+	c, err := readCluster(ctx, r.kafka(), g.keep)
 	if err != nil {
 		return diag.Diagnostics{readFailure(err)}
 	}

@@ -5,6 +5,7 @@
 //
 //	resource.go    the methods that Terraform calls, and the private state
 //	schema.go      the attributes, and the goal that they declare
+//	kafka.go       the requests that it sends
 //	read.go        reads the cluster
 //	cluster.go     the facts of one reading: brokers, partitions, sizes and health
 //	decide.go      the moves, elections and throttles that are pending

@@ -39,7 +39,7 @@ var errCannotMove = errors.New("it does not list, show or reassign replicas as K
 
 // readCluster reads all brokers and topics. It fails unless it knows the reassignments in progress, and the sizes on
 // at least one broker.
-func readCluster(ctx context.Context, kafka *kafkaapi.Client, keep configset.Globs) (*cluster, error) {
+func readCluster(ctx context.Context, kafka Kafka, keep configset.Globs) (*cluster, error) {
 	snapshot, err := overview.Read(ctx, kafka)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func sizesError(responses []kafkaapi.BrokerLogDirs) error {
 }
 
 // readHidden tells the topics that the principal may not describe from those that were just created or deleted.
-func readHidden(ctx context.Context, kafka *kafkaapi.Client, snapshot overview.Snapshot) (hidden []string) {
+func readHidden(ctx context.Context, kafka Kafka, snapshot overview.Snapshot) (hidden []string) {
 	for _, described := range kafka.DescribeTopics(ctx, snapshot.UnlistedTopics()) {
 		if errors.Is(described.Err, kafkaapi.ErrNotAuthorized) {
 			hidden = append(hidden, described.Name)
@@ -84,7 +84,7 @@ func readHidden(ctx context.Context, kafka *kafkaapi.Client, snapshot overview.S
 }
 
 func readConfigs(
-	ctx context.Context, kafka *kafkaapi.Client, topics []kafkaapi.TopicDescription, keep configset.Globs,
+	ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescription, keep configset.Globs,
 ) map[string]kafkaapi.EntityConfigs {
 	var entities []kafkaapi.Entity
 	for _, t := range topics {
@@ -109,7 +109,7 @@ const (
 
 // readSettled is readCluster for an apply. Kafka removes a finished reassignment from its list a moment before all
 // brokers show the final replicas. Until then the partition seems to have more replicas, and a move would keep them.
-func readSettled(ctx context.Context, kafka *kafkaapi.Client, keep configset.Globs) (c *cluster, err error) {
+func readSettled(ctx context.Context, kafka Kafka, keep configset.Globs) (c *cluster, err error) {
 	reads := 0
 	err = poll.Until(ctx, settlePause, settlePause, func() (isSettled bool, err error) {
 		if c, err = readCluster(ctx, kafka, keep); err != nil {

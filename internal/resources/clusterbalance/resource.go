@@ -29,7 +29,11 @@ var (
 )
 
 // Resource is kafka_cluster_balance. The run is nil before the provider is configured.
-type Resource struct{ run *runstate.Run }
+type Resource struct {
+	run *runstate.Run
+	// simulated is nil in the provider.
+	simulated Kafka
+}
 
 const privateKey = "balance"
 
@@ -114,7 +118,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		return
 	}
 
-	a := &applying{run: r.run, goal: plan.goal(), onInterruption: plan.onInterruption(), creates: true}
+	a := &applying{run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), creates: true}
 	a.balance(limited)
 	if resp.Diagnostics.Append(a.diags...); resp.Diagnostics.HasError() {
 		return
@@ -140,7 +144,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	}
 
 	if needsApply(plan, state) {
-		a := &applying{run: r.run, goal: plan.goal(), onInterruption: plan.onInterruption(), rates: noted.Throttle}
+		a := &applying{run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), rates: noted.Throttle}
 		a.balance(limited)
 		noted.Throttle = a.rates
 		resp.Diagnostics.Append(a.diags...)
@@ -168,7 +172,7 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	}
 
 	g := state.goal()
-	c, err := readCluster(ctx, r.run.Kafka, g.keep)
+	c, err := readCluster(ctx, r.kafka(), g.keep)
 	if err != nil {
 		resp.Diagnostics.Append(readFailure(err))
 		return
@@ -197,7 +201,7 @@ func (r *Resource) clusterID(ctx context.Context) (string, error) {
 	if err := r.run.Connected(); err != nil {
 		return "", err
 	}
-	cluster, err := r.run.Kafka.Cluster(ctx)
+	cluster, err := r.kafka().Cluster(ctx)
 	return cluster.ID, err
 }
 
