@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -81,11 +82,44 @@ type scramWrite struct {
 	salt, password []byte
 }
 
+// writeScram writes credentials, and once more those that no broker shows. A broker can lose a new credential if it
+// learns of it together with the removal of the last other one of its mechanism (ScramDelta.apply, Kafka 4.4).
 func (c *Client) writeScram(ctx context.Context, writes []scramWrite) []error {
-	errs := writer[scramWrite, *sarama.AlterUserScramCredentialsResponse]{client: c, request: alterScramRequest, errorOf: alterScramError}.run(ctx, writes)
+	defer c.scram.forget()
+
+	errs := c.sendScram(ctx, writes)
 	(&confirmation[scramWrite]{client: c, read: c.readWrittenScram}).run(ctx, writes, errs)
-	c.scram.forget()
+
+	var lost []int
+	for i, err := range errs {
+		if errors.Is(err, ErrNeverShown) && writes[i].iterations > 0 {
+			lost = append(lost, i)
+		}
+	}
+	if len(lost) == 0 || ctx.Err() != nil {
+		return errs
+	}
+
+	for i, err := range c.rewriteScram(ctx, convert(lost, func(i int) scramWrite { return writes[i] })) {
+		errs[lost[i]] = err
+	}
 	return errs
+}
+
+// rewriteScram repeats writes. It waits less than the first time, because a slow broker has had its time.
+func (c *Client) rewriteScram(ctx context.Context, writes []scramWrite) []error {
+	errs := c.sendScram(ctx, writes)
+
+	ctx, cancel := context.WithTimeout(ctx, otherWritesTimeout)
+	defer cancel()
+	(&confirmation[scramWrite]{client: c, read: c.readWrittenScram}).run(ctx, writes, errs)
+	return errs
+}
+
+func (c *Client) sendScram(ctx context.Context, writes []scramWrite) []error {
+	return writer[scramWrite, *sarama.AlterUserScramCredentialsResponse]{
+		client: c, request: alterScramRequest, errorOf: alterScramError,
+	}.run(ctx, writes)
 }
 
 func (c *Client) readWrittenScram(ctx context.Context, broker transport.Target, writes []scramWrite) (func(scramWrite) bool, error) {

@@ -5,6 +5,7 @@ package provider_test
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -83,6 +84,28 @@ func expectNeverShown(t *testing.T, typeName string, action acctest.Action) {
 	if r.Exists() != (action == acctest.Delete) {
 		t.Errorf("The state has changed to %v", r.State())
 	}
+}
+
+// Brokers can lose a credential that the controller has accepted.
+func TestCredentialThatNeverShowsIsWrittenAgain(t *testing.T) {
+	t.Parallel()
+	const typeName = "kafka_user_scram_credential"
+	h, user := acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)
+	r, config := h.Resource(typeName), accessOf(user)[typeName]
+	plan := h.Plan(r, config)
+
+	var isDropped atomic.Bool
+	stop := h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
+		if q.Key == int16(kmsg.AlterUserSCRAMCredentials) && !isDropped.Swap(true) {
+			return acceptAndDrop(user)(q)
+		}
+		return testbed.Forward()
+	})
+	defer stop()
+
+	h.ApplyPlan(plan).NoErrors(t)
+	h.Empty(r, config)
+	h.Destroy(r)
 }
 
 // A cluster that describes objects may still lack the requests that write them.

@@ -175,6 +175,9 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err := waitReady(ctx, c.nodes, c.brokerIDs()); err != nil {
 		return err
 	}
+	if err := c.addKeptScramUser(ctx); err != nil {
+		return err
+	}
 	if err := c.addScramUsers(ctx); err != nil || c.options.Mode != ZooKeeper {
 		return err
 	}

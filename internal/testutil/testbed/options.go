@@ -46,6 +46,9 @@ type Options struct {
 	// Authorizer enables Kafka's StandardAuthorizer. Users of Listeners need [Cluster.Grant].
 	// Clients of the plaintext listeners have all permissions.
 	Authorizer bool
+	// KeepsScram adds a credential of each SCRAM mechanism that no test removes. If the last one of a mechanism
+	// is removed while another is created, brokers can lose the new one.
+	KeepsScram bool
 	// Ports are the local client ports of brokers 1, 2, 3 and so on. A missing or zero port means
 	// any free port.
 	Ports []int

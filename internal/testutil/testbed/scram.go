@@ -4,6 +4,7 @@ package testbed
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"fmt"
 	"maps"
@@ -23,6 +24,23 @@ func (c *Cluster) addScramUsers(ctx context.Context) error {
 	if len(users) == 0 {
 		return nil
 	}
+	if err := c.upsertScramUsers(ctx, users, mechanisms); err != nil {
+		return err
+	}
+	return c.waitScram(ctx, slices.Max(slices.Collect(maps.Keys(users))), mechanisms[len(mechanisms)-1])
+}
+
+// addKeptScramUser creates the credentials of [Options.KeepsScram], unless the cluster does not need or support them.
+func (c *Cluster) addKeptScramUser(ctx context.Context) error {
+	major, minor, _ := parseVersion(c.options.Version)
+	if !c.options.KeepsScram || c.options.Mode == ZooKeeper || major == 3 && minor < 5 {
+		return nil
+	}
+	return c.upsertScramUsers(ctx, map[string]string{"testbed-kept": rand.Text()}, []string{ScramSHA256, ScramSHA512})
+}
+
+// upsertScramUsers gives each user a credential of each mechanism. users has the passwords by name.
+func (c *Cluster) upsertScramUsers(ctx context.Context, users map[string]string, mechanisms []string) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...))
 	if err != nil {
 		return err
@@ -42,7 +60,7 @@ func (c *Cluster) addScramUsers(ctx context.Context) error {
 			return fmt.Errorf("make the users of %s: %w", mechanism, err)
 		}
 	}
-	return c.waitScram(ctx, names[len(names)-1], mechanisms[len(mechanisms)-1])
+	return nil
 }
 
 func scramMechanism(name string) kadm.ScramMechanism {

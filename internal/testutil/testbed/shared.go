@@ -11,7 +11,7 @@ import (
 )
 
 // SharedOptions are the options of the shared cluster.
-var SharedOptions = Options{Policy: true, Authorizer: true}
+var SharedOptions = Options{Policy: true, Authorizer: true, KeepsScram: true}
 
 // EnvWay selects "docker" or the JVM for the clusters of tests.
 const EnvWay = "TESTBED"

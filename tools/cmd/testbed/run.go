@@ -34,6 +34,7 @@ func run(ctx context.Context, o testbed.Options, args []string) (int, error) {
 		}
 	}()
 	o.Policy, o.Authorizer = testbed.SharedOptions.Policy, o.Mode == testbed.KRaft
+	o.KeepsScram = testbed.SharedOptions.KeepsScram
 	cluster, err := testbed.StartShared(start, o)
 	close(started)
 	if err != nil {
