@@ -147,10 +147,12 @@ linters:
         configset:
           files: ["**/internal/configset/**"]
           list-mode: lax
-          allow: [github.com/kafka-layout/terraform-provider-kafka/internal/configset]
+          allow:
+            - github.com/kafka-layout/terraform-provider-kafka/internal/configset
+            - github.com/kafka-layout/terraform-provider-kafka/internal/display
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
-              desc: configset imports nothing of ours
+              desc: configset imports nothing of ours but display
             - pkg: github.com/hashicorp
               desc: configset knows no Terraform
             - pkg: github.com/twmb/franz-go
@@ -221,6 +223,7 @@ linters:
           allow:
             - github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi
             - github.com/kafka-layout/terraform-provider-kafka/internal/poll
+            - github.com/kafka-layout/terraform-provider-kafka/internal/display
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
               desc: kafkaapi is the bottom layer

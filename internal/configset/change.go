@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Desired holds the configs that a configuration declares. All values are known, and null elements
@@ -126,7 +128,7 @@ func Verify(change Change, own map[string]Entry, hidden []string) []string {
 		case set && !entry.Hidden && !Equal(entry.Type, want, entry.Value):
 			text = fmt.Sprintf("%s is %q although %q was written", key, entry.Value, want)
 		case !set && present:
-			text = fmt.Sprintf("%s is still set (to %q) although it was reset", key, entry.Value)
+			text = fmt.Sprintf("%s is still set (to %q) although it was reset", display.Name(key), entry.Value)
 		default:
 			continue
 		}

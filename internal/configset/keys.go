@@ -7,8 +7,10 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/agext/levenshtein"
+	"golang.org/x/text/unicode/norm"
 )
 
 // Unmanaged describes the keys that a resource neither shows nor changes unless they are declared.
@@ -34,7 +36,7 @@ func CheckGlob(pattern string) error {
 	if strings.TrimSpace(pattern) == "" {
 		return fmt.Errorf("an empty pattern matches no key")
 	}
-	if _, err := path.Match(withoutSlash(pattern), ""); err != nil {
+	if _, err := path.Match(withoutSlashes(pattern, "")); err != nil {
 		return fmt.Errorf("the pattern %q is malformed: check for a [ without ], an empty class, or a \\ at the end", pattern)
 	}
 	return nil
@@ -43,13 +45,49 @@ func CheckGlob(pattern string) error {
 // Match reports whether one of the patterns matches the key. A malformed pattern matches nothing.
 func (g Globs) Match(key string) bool {
 	return slices.ContainsFunc(g, func(pattern string) bool {
-		ok, err := path.Match(withoutSlash(pattern), withoutSlash(key))
+		ok, err := path.Match(withoutSlashes(pattern, key))
 		return err == nil && ok
 	})
 }
 
-// withoutSlash replaces the slashes, because the star of path.Match does not match them.
-func withoutSlash(s string) string { return strings.ReplaceAll(s, "/", "\x00") }
+// withoutSlashes replaces the slashes, because the star of path.Match does not match them. Their substitute is a
+// character that neither text has.
+func withoutSlashes(pattern, key string) (string, string) {
+	substitute := '\uE000' // the first character for private use
+	for strings.ContainsRune(pattern, substitute) || strings.ContainsRune(key, substitute) {
+		substitute++
+	}
+	return strings.ReplaceAll(pattern, "/", string(substitute)), strings.ReplaceAll(key, "/", string(substitute))
+}
+
+// ExactGlobs returns patterns that match only these keys, also after Terraform has normalized them (Unicode NFC).
+// No pattern can stand for an empty key.
+func ExactGlobs(keys []string) Globs {
+	var globs Globs
+	for _, key := range keys {
+		if key != "" {
+			globs = append(globs, exactGlob(key))
+		}
+	}
+	return globs
+}
+
+func exactGlob(key string) string {
+	isBlank, isNormal := strings.TrimSpace(key) == "", norm.NFC.IsNormalString(key)
+
+	var glob strings.Builder
+	for _, r := range key {
+		switch {
+		case !norm.NFC.IsNormalString(string(r)):
+			glob.WriteByte('?') // No text in Terraform can hold this character.
+		case strings.ContainsRune(`*?[\`, r), isBlank, !isNormal && r >= utf8.RuneSelf:
+			glob.WriteString(`\` + string(r))
+		default:
+			glob.WriteRune(r)
+		}
+	}
+	return glob.String()
+}
 
 // BrokerThrottleKeys returns the configs of brokers, and of the cluster-wide default, with the
 // rates of the throttle.

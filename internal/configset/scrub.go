@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Redacted replaces a secret in a text.
@@ -67,7 +69,7 @@ func isWord(b byte) bool {
 // quotedForms returns the forms in which a broker may quote the secret.
 func quotedForms(secret string) []string {
 	trimmed := Trim(secret)
-	forms := []string{secret, trimmed, strings.TrimSpace(secret), strconv.Quote(secret)}
+	forms := []string{secret, trimmed, strings.TrimSpace(secret), strconv.Quote(secret), display.OneLine(trimmed)}
 	forms = append(forms, listItems(trimmed)...)
 	if n, ok := integer(trimmed); ok {
 		forms = append(forms, strconv.FormatInt(n, 10))

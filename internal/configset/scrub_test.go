@@ -44,3 +44,10 @@ func TestScrub(t *testing.T) {
 		t.Error("an empty secret changed the text")
 	}
 }
+
+// Errors have the message of a broker on one line.
+func TestScrubFindsASecretWithoutItsLineBreaks(t *testing.T) {
+	if got := Scrub("Invalid value ab cd.", []string{"ab\ncd\n"}); got != "Invalid value "+Redacted+"." {
+		t.Errorf("The text is %q", got)
+	}
+}

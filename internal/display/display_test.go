@@ -26,3 +26,20 @@ func TestLongListsAreShortened(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyUnusualNamesAreQuoted(t *testing.T) {
+	for name, want := range map[string]string{
+		"retention.ms": "retention.ms", "/data/disk 1": "/data/disk 1", "zürich": "zürich",
+		"": `""`, " a": `" a"`, `"a"`: `"\"a\""`, "a\n::error::": `"a\n::error::"`, "a\u2028b": `"a\u2028b"`, "\xff": `"\xff"`,
+	} {
+		if got := Name(name); got != want {
+			t.Errorf("%q is %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestOneLineHasNoBreaksOrCommands(t *testing.T) {
+	if got := OneLine("a\nb\rc\x1bd\u0085e\u2028f\u2029g\u202eh"); got != "a b c d e f g h" {
+		t.Errorf("The line is %q", got)
+	}
+}

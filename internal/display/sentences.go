@@ -50,10 +50,11 @@ func EscapeControls(text string) string {
 	return escaped.String()
 }
 
-// OneLine replaces control characters, with which a text of a broker could control the terminal.
+// OneLine returns sentences from outside the provider as one line. It puts a space in place of each character that
+// begins a line or controls a terminal. For a name, use [Name].
 func OneLine(words string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
 			return ' '
 		}
 		return r

@@ -84,6 +84,8 @@ type listed struct {
 	// names has the attributes of the identity exactly as Kafka has them. The texts of the resource are normalized.
 	names    map[string]string
 	identity identity
+	// hiddenKeys are the names of [resource.hidden] exactly as Kafka has them.
+	hiddenKeys []string
 }
 
 // unreadable is an object that exists, and that the provider has left out of a list.
@@ -147,6 +149,11 @@ func (c *cluster) decodeListed(typeName string, result tfprotov6.ListResourceRes
 	}
 	if object.names, err = c.decodeIdentity(typeName, result.Identity.IdentityData); err != nil {
 		return listed{}, err
+	}
+	if len(object.hidden()) > 0 {
+		if object.hiddenKeys, err = provider.HiddenKeys(result.Resource, c.schemas.ResourceSchemas[typeName].ValueType()); err != nil {
+			return listed{}, err
+		}
 	}
 	for _, name := range object.names {
 		if _, ok := object.resource["id"]; !ok {

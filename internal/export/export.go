@@ -18,6 +18,9 @@ import (
 	"github.com/dustin/go-humanize/english"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 	"github.com/zclconf/go-cty/cty"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Exit codes of the command.
@@ -69,7 +72,7 @@ func (o *options) run(ctx context.Context, version string, stdout, out io.Writer
 		return Failed, err
 	}
 
-	fmt.Fprintf(out, "Reading the cluster %s\n", id)
+	fmt.Fprintf(out, "Reading the cluster %s\n", display.OneLine(id))
 	for _, k := range o.kinds {
 		err := e.read(ctx, k)
 		if ctx.Err() != nil {
@@ -187,7 +190,7 @@ type found struct {
 	inCluster, managed int
 }
 
-func (e *export) warn(text string) { fmt.Fprintf(e.out, "Warning: %s\n", text) }
+func (e *export) warn(text string) { fmt.Fprintf(e.out, "Warning: %s\n", display.EscapeControls(text)) }
 
 // read reads all objects of a kind.
 func (e *export) read(ctx context.Context, k kind) error {
@@ -258,12 +261,12 @@ func (e *export) admitToList(ctx context.Context, k kind, l listed) bool {
 // admitToFiles reports whether an object gets its blocks, and warns of the differences that its import leaves.
 func (e *export) admitToFiles(ctx context.Context, k kind, l listed) bool {
 	r := l.resource
-	if keys := r.hidden(); len(keys) > 0 {
+	if keys := l.hiddenKeys; len(keys) > 0 {
 		e.hidden = append(e.hidden, keys...)
 		e.warn(fmt.Sprintf("%s %s: Kafka does not return the value of %s. It is not exported, and Terraform does not change it.",
-			k.typeName, r.text("id"), strings.Join(keys, ", ")))
+			k.typeName, display.Name(r.text("id")), display.AllNames(keys)))
 		if e.providers != "" { // otherwise the new provider block has them
-			r["unmanaged_keys"] = textList(keys)
+			r["unmanaged_keys"] = textList(configset.ExactGlobs(keys))
 		}
 	}
 	if k.onlyConfigs && r["config"].IsNull() {
@@ -286,7 +289,7 @@ func (e *export) admitToFiles(ctx context.Context, k kind, l listed) bool {
 func (e *export) reject(k kind, l listed, reason error) {
 	e.missing++
 	e.warn(fmt.Sprintf("%s %q is not exported: %s. Correct it with Kafka's tools, or manage it outside Terraform.",
-		k.typeName, l.text("id"), strings.TrimSuffix(reason.Error(), ".")))
+		k.typeName, l.text("id"), strings.TrimSuffix(display.OneLine(reason.Error()), ".")))
 }
 
 func (e *export) write() error {

@@ -13,6 +13,9 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/hashicorp/hcl/v2/hclwrite"
 	"github.com/zclconf/go-cty/cty"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // file is a file to write.
@@ -47,7 +50,8 @@ func (k kind) files(resources []resource) []file {
 			configuration.Body().AppendNewline()
 		}
 		if hidden := r.hidden(); len(hidden) > 0 {
-			comment(configuration.Body(), "Kafka does not return the value of "+strings.Join(hidden, ", ")+", so it is missing here. Terraform does not change it, because it is in unmanaged_keys.")
+			comment(configuration.Body(), "Kafka does not return the value of "+display.AllNames(hidden)+
+				", so it is missing here. Terraform does not change it, because it is in unmanaged_keys.")
 		}
 		body := configuration.Body().AppendNewBlock("resource", []string{k.typeName, name}).Body()
 		written := k.written(r)
@@ -59,7 +63,7 @@ func (k kind) files(resources []resource) []file {
 			if attribute == "config" {
 				body.AppendNewline()
 			}
-			body.SetAttributeValue(attribute, value)
+			body.SetAttributeRaw(attribute, literal(value))
 		}
 		imports.Body().AppendNewline()
 		body = imports.Body().AppendNewBlock("import", nil).Body()
@@ -70,8 +74,21 @@ func (k kind) files(resources []resource) []file {
 	return []file{{configurationName, hclwrite.Format(configuration.Bytes())}, {importsName, hclwrite.Format(imports.Bytes())}}
 }
 
+// literal returns a value in HCL. It quotes two kinds of keys that hclwrite leaves bare: for, which would start
+// a loop, and one that begins with a byte order mark.
+func literal(value cty.Value) hclwrite.Tokens {
+	tokens := hclwrite.TokensForValue(value)
+	for _, token := range tokens {
+		key := string(token.Bytes)
+		if token.Type == hclsyntax.TokenIdent && (key == "for" || strings.HasPrefix(key, "\ufeff")) {
+			token.Bytes = hclwrite.TokensForValue(cty.StringVal(key)).Bytes()
+		}
+	}
+	return tokens
+}
+
 func comment(body *hclwrite.Body, text string) {
-	body.AppendUnstructuredTokens(hclwrite.Tokens{{Type: hclsyntax.TokenComment, Bytes: []byte("# " + text + "\n")}})
+	body.AppendUnstructuredTokens(hclwrite.Tokens{{Type: hclsyntax.TokenComment, Bytes: []byte("# " + display.OneLine(text) + "\n")}})
 }
 
 const providerFile = "provider.tf"
@@ -89,7 +106,7 @@ func providerBlock(clusterID string, unmanaged []string) file {
 		body.SetAttributeValue("cluster_id", cty.StringVal(clusterID))
 	}
 	if len(unmanaged) > 0 {
-		body.SetAttributeValue("unmanaged_keys", textList(unmanaged))
+		body.SetAttributeValue("unmanaged_keys", textList(configset.ExactGlobs(unmanaged)))
 	}
 	return file{providerFile, hclwrite.Format(f.Bytes())}
 }

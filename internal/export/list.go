@@ -7,8 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // printList prints a line for each object that was found, and returns the exit code of -list.
@@ -60,9 +61,5 @@ func (e *export) mayLackTopics(ctx context.Context, topics found) bool {
 
 // line returns the line of an object. An id that would not read back from a line is quoted.
 func line(k kind, id string) string {
-	unprintable := strings.ContainsFunc(id, func(r rune) bool { return !strconv.IsPrint(r) })
-	if unprintable || strings.HasPrefix(id, `"`) || strings.TrimSpace(id) != id {
-		id = strconv.Quote(id)
-	}
-	return k.name + " " + id + "\n"
+	return k.name + " " + display.Name(id) + "\n"
 }

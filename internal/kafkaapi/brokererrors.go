@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 
@@ -92,7 +93,7 @@ type Error struct {
 func (e *Error) Error() string {
 	text := e.CodeName
 	if message := strings.TrimSpace(e.Message); message != "" {
-		text += ": " + message
+		text += ": " + display.OneLine(message)
 	}
 	if e.Permission != "" {
 		text += " (missing permission: " + e.Permission + ")"
@@ -201,7 +202,7 @@ type HiddenValuesError struct {
 
 func (e *HiddenValuesError) Error() string {
 	return fmt.Sprintf("the cluster does not support IncrementalAlterConfigs, and a complete set for %s would lose the hidden values of %s",
-		e.Entity, strings.Join(e.Keys, ", "))
+		e.Entity, display.AllNames(e.Keys))
 }
 
 // Is matches ErrHiddenValues.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Condition says whether a replica is a good copy of its partition.
@@ -91,7 +93,7 @@ func (h Health) Why(topic string, p PartitionDescription, broker int32) string {
 		return ""
 	case len(failed) > 0:
 		return fmt.Sprintf("the replica on broker %d is offline, and the log directory %s of that broker has failed",
-			broker, strings.Join(failed, " and "))
+			broker, display.OneLine(strings.Join(failed, " and ")))
 	case slices.Contains(p.OfflineReplicas, broker):
 		return fmt.Sprintf("the replica on broker %d is offline", broker)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/brokerconfig"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/topic"
 )
@@ -35,12 +36,41 @@ var corrections = map[string]struct {
 // keepSecrets adds the secrets of a broker to unmanaged_keys. Kafka hides them, so they are missing in the
 // configuration, and apply would delete them.
 func keepSecrets(config, state map[string]tftypes.Value) error {
-	var hidden []tftypes.Value
-	err := state["sensitive_keys"].As(&hidden)
-	if len(hidden) > 0 {
-		config["unmanaged_keys"] = state["sensitive_keys"]
+	hidden, err := hiddenKeys(state)
+	if err != nil || len(hidden) == 0 {
+		return err
 	}
-	return err
+
+	var patterns []tftypes.Value
+	for _, pattern := range configset.ExactGlobs(hidden) {
+		patterns = append(patterns, tftypes.NewValue(tftypes.String, pattern))
+	}
+	config["unmanaged_keys"] = tftypes.NewValue(state["unmanaged_keys"].Type(), patterns)
+	return nil
+}
+
+// HiddenKeys returns the names of the configs in a state whose values Kafka does not return.
+func HiddenKeys(state *tfprotov6.DynamicValue, ofType tftypes.Type) ([]string, error) {
+	attributes, err := attributesOf(state, ofType)
+	if err != nil {
+		return nil, err
+	}
+	return hiddenKeys(attributes)
+}
+
+func hiddenKeys(state map[string]tftypes.Value) ([]string, error) {
+	var elements []tftypes.Value
+	if err := state["sensitive_keys"].As(&elements); err != nil {
+		return nil, err
+	}
+
+	keys := make([]string, len(elements))
+	for i, element := range elements {
+		if err := element.As(&keys[i]); err != nil {
+			return nil, err
+		}
+	}
+	return keys, nil
 }
 
 // omitAssignment leaves the brokers open, so that the counts of the topic can be changed.

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Settings that correct several kinds of failed connections, by their attributes of the provider.
@@ -40,7 +42,7 @@ type Fault struct {
 	Err error
 }
 
-func (f *Fault) Error() string { return f.Found }
+func (f *Fault) Error() string { return display.OneLine(f.Found) }
 
 // Unwrap returns the error that the fault explains.
 func (f *Fault) Unwrap() error { return f.Err }

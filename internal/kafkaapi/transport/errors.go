@@ -17,6 +17,8 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Errors for errors.Is.
@@ -152,7 +154,7 @@ func (e *BrokerError) Error() string {
 	return broker + " is not among the live brokers of the cluster, which are " + strings.Join(ids, ", ")
 }
 
-func (e *BrokerError) reason() string { return e.Err.Error() + e.origin() }
+func (e *BrokerError) reason() string { return display.OneLine(e.Err.Error()) + e.origin() }
 
 // origin says where an address comes from that the user may never have seen.
 func (e *BrokerError) origin() string {
@@ -213,7 +215,9 @@ func (e *ConnectError) Is(target error) bool {
 const connectPrefix = "cannot connect to Kafka: "
 
 // connectText is the text of a ConnectError. The test of the guide "Troubleshooting" finds the kinds here.
-func connectText(kind, found string) string { return connectPrefix + kind + ": " + found }
+func connectText(kind, found string) string {
+	return connectPrefix + kind + ": " + display.OneLine(found)
+}
 
 // SplitConnectText splits the text of a ConnectError into the kind of problem and the detail. These errors are
 // the same for all resources.

@@ -357,7 +357,7 @@ func (p *operation) warnOfMissingRacks(c comparison) {
 	p.diags.AddWarning(fmt.Sprintf("Some brokers for topic %q have no rack", p.Topic),
 		fmt.Sprintf("Brokers %s have no broker.rack. The racks of the others are %s. "+
 			"The provider treats brokers without a rack as one rack. If that is intended, set racks = \"ignore\" in placement.",
-			display.IDs(without), strings.Join(racks, ", ")))
+			display.IDs(without), display.AllNames(racks)))
 }
 
 // outdated returns a sentence that says why a plan must not be applied, or an empty text: the topic

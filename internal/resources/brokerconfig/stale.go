@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
@@ -49,9 +50,9 @@ func warnStale(entity kafkaapi.Entity, broker kafkaapi.EntityConfigs, hidden []s
 		case !entity.Own(c) || slices.Contains(hidden, c.Name):
 			lines = append(lines, "  "+c.Name)
 		case c.Value == "":
-			lines = append(lines, fmt.Sprintf("  %s: stores %q, uses the default", c.Name, c.Synonyms[0].Value))
+			lines = append(lines, fmt.Sprintf("  %s: stores %q, uses the default", display.Name(c.Name), c.Synonyms[0].Value))
 		default:
-			lines = append(lines, fmt.Sprintf("  %s: stores %q, uses %q", c.Name, c.Synonyms[0].Value, c.Value))
+			lines = append(lines, fmt.Sprintf("  %s: stores %q, uses %q", display.Name(c.Name), c.Synonyms[0].Value, c.Value))
 		}
 	}
 	if len(lines) == 0 {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -251,9 +252,9 @@ func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 		if !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
 			continue
 		}
-		line := fmt.Sprintf("  %s = %q", entry.Name, entry.Value)
+		line := fmt.Sprintf("  %s = %q", display.Name(entry.Name), entry.Value)
 		if entry.Hidden {
-			line = fmt.Sprintf("  %s (the brokers hide its value)", entry.Name)
+			line = fmt.Sprintf("  %s (the brokers hide its value)", display.Name(entry.Name))
 		}
 		lines = append(lines, line)
 	}

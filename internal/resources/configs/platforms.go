@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -92,5 +92,5 @@ func warnDropped(topic kafkaapi.Entity, keys []string) diag.Diagnostics {
 	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("The cluster may ignore configs of %s", topic),
 		fmt.Sprintf("The brokers accept these configs, but do not list them for the topic: %s. Each plan adds an ignored config again, "+
-			"and its apply fails. Remove the configs that your platform does not support.", strings.Join(keys, ", ")))}
+			"and its apply fails. Remove the configs that your platform does not support.", display.AllNames(keys)))}
 }

@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
@@ -139,7 +139,7 @@ func (o *operation) correction(ctx context.Context, key string) string {
 		return hint + fmt.Sprintf("The change resets %q. To keep the config, declare it again", key)
 	case key == "" && len(undeclared) > 0:
 		return fmt.Sprintf("The change resets undeclared configs: %s. If the cluster locks one, it belongs in unmanaged_keys. %s",
-			strings.Join(undeclared, ", "), correct)
+			display.AllNames(undeclared), correct)
 	default:
 		return hint + correct
 	}

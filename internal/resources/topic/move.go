@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/topicassignment"
@@ -46,7 +46,7 @@ func moveConfigs(ctx context.Context, req resource.MoveStateRequest, resp *resou
 		resp.Diagnostics.AddError(fmt.Sprintf("Cannot move the sensitive configs of topic %q", name),
 			fmt.Sprintf("kafka_topic has no sensitive maps, so plans would show the values of %s. "+
 				"Keep the kafka_topic_config, or declare these configs in its config and apply before you move it.",
-				strings.Join(sensitive, ", ")))
+				display.AllNames(sensitive)))
 	}
 }
 
