@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -48,7 +49,7 @@ type server struct {
 	frameworkServer
 	provider *kafkaProvider
 	contexts releasableContexts
-	schemas  runstate.Lazy[*tfprotov6.GetProviderSchemaResponse]
+	schemas  lazy.Cell[*tfprotov6.GetProviderSchemaResponse]
 	// connectErrorReported is set after the first error about a failed connection.
 	connectErrorReported atomic.Bool
 	// runningActions is the number of actions that have not sent their last event.

@@ -4,6 +4,7 @@ package runstate
 
 import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -14,30 +15,30 @@ type Plan struct {
 	Topics PlannedTopics
 
 	// Quotas has all quotas of the cluster.
-	Quotas Lazy[map[kafkaapi.QuotaEntity]kafkaapi.Quotas]
+	Quotas lazy.Cell[map[kafkaapi.QuotaEntity]kafkaapi.Quotas]
 	// SoleWriters has, by user, the topics that only this user may write.
-	SoleWriters Lazy[map[string][]string]
+	SoleWriters lazy.Cell[map[string][]string]
 	// BrokerValidation says whether brokers validate changes of their configs.
-	BrokerValidation Lazy[BrokerValidation]
+	BrokerValidation lazy.Cell[BrokerValidation]
 	// BrokerLayers has the values that topics inherit, by broker ID.
-	BrokerLayers LazyMap[int32, BrokerLayers]
+	BrokerLayers lazy.Map[int32, BrokerLayers]
 
 	changes plannedChanges
 
-	acls             Lazy[*PlannedACLs]
-	reads            Lazy[[]risk.Use]
-	topicNames       Lazy[topicNames]
-	transactionalIDs Lazy[transactionalIDs]
+	acls             lazy.Cell[*PlannedACLs]
+	reads            lazy.Cell[[]risk.Use]
+	topicNames       lazy.Cell[topicNames]
+	transactionalIDs lazy.Cell[transactionalIDs]
 
 	writes      knownWrites
 	limits      plannedLimits
-	traffic     Lazy[risk.Traffic]
-	writeReader Lazy[*kafkaapi.WriteReader]
+	traffic     lazy.Cell[risk.Traffic]
+	writeReader lazy.Cell[*kafkaapi.WriteReader]
 
-	self    Lazy[risk.Self]
-	offsets Lazy[*kafkaapi.OffsetReader]
-	sizes   Lazy[partitionSizes]
-	groups  Lazy[groupIndex]
+	self    lazy.Cell[risk.Self]
+	offsets lazy.Cell[*kafkaapi.OffsetReader]
+	sizes   lazy.Cell[partitionSizes]
+	groups  lazy.Cell[groupIndex]
 }
 
 // BrokerValidation is the result of a probe with validate_only.

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 )
 
 func TestOnce(t *testing.T) {
@@ -18,7 +20,7 @@ func TestOnce(t *testing.T) {
 
 // All callers share one request to the brokers. After an error, the next caller sends it again.
 func TestCallersShareOneRequest(t *testing.T) {
-	var byKey LazyMap[string, int]
+	var byKey lazy.Map[string, int]
 	failed := errors.New("no broker")
 	if _, err := byKey.Of("retention").Get(func() (int, error) { return 0, failed }); !errors.Is(err, failed) {
 		t.Fatal(err)

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+// Package lazy has values that the first caller reads for all.
+package lazy
 
 import "sync"
 
-// Lazy is a value that the first caller reads for all. The zero value is ready to use.
-type Lazy[T any] struct {
+// Cell is a value that the first caller reads for all. The zero value is ready to use.
+type Cell[T any] struct {
 	mu      sync.Mutex
 	known   bool
 	value   T
@@ -21,7 +22,7 @@ type reading[T any] struct {
 
 // Get returns the value, and calls read unless it is known. Concurrent callers share one call and its error. After
 // an error, the next caller reads again.
-func (l *Lazy[T]) Get(read func() (T, error)) (T, error) {
+func (l *Cell[T]) Get(read func() (T, error)) (T, error) {
 	l.mu.Lock()
 	if l.known {
 		defer l.mu.Unlock()
@@ -47,27 +48,27 @@ func (l *Lazy[T]) Get(read func() (T, error)) (T, error) {
 
 // Value is Get for a read whose failure is part of the value, so that a thousand resources do not wait for the same
 // timeout one after the other.
-func (l *Lazy[T]) Value(read func() T) T {
+func (l *Cell[T]) Value(read func() T) T {
 	value, _ := l.Get(func() (T, error) { return read(), nil })
 	return value
 }
 
-// LazyMap has a Lazy for each key. The zero value is ready to use.
-type LazyMap[K comparable, T any] struct {
+// Map has a Cell for each key. The zero value is ready to use.
+type Map[K comparable, T any] struct {
 	mu     sync.Mutex
-	values map[K]*Lazy[T]
+	values map[K]*Cell[T]
 }
 
-// Of returns the Lazy of a key.
-func (m *LazyMap[K, T]) Of(key K) *Lazy[T] {
+// Of returns the Cell of a key.
+func (m *Map[K, T]) Of(key K) *Cell[T] {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	if m.values == nil {
-		m.values = map[K]*Lazy[T]{}
+		m.values = map[K]*Cell[T]{}
 	}
 	if m.values[key] == nil {
-		m.values[key] = new(Lazy[T])
+		m.values[key] = new(Cell[T])
 	}
 	return m.values[key]
 }
