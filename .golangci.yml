@@ -183,21 +183,28 @@ linters:
             - github.com/kafka-layout/terraform-provider-kafka/internal/configset
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
-              desc: risk only decides, and gets its facts from resources
+              desc: risk only decides, and gets its facts from riskcheck
             - pkg: github.com/hashicorp
               desc: risk knows no Terraform
             - pkg: net$
               desc: risk does no input or output
+        riskcheck:
+          files: ["**/internal/riskcheck/**", "!$test"]
+          deny:
+            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/runstate
+              desc: the facts are a part of the run's state, and do not know it
+            - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/resources
+              desc: nothing points back to the resources
         display:
           files: ["**/internal/display/**"]
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
               desc: display imports nothing of ours
         poll:
-          files: ["**/internal/poll/**", "!$test"]
+          files: ["**/internal/poll/**", "**/internal/lazy/**", "!$test"]
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
-              desc: poll imports nothing of ours
+              desc: poll and lazy import nothing of ours
 
         # Others send requests through kafkaapi and never meet connection code.
         transport:

@@ -20,11 +20,23 @@ type Users struct {
 	NotRead string
 }
 
-// WithDeletion adds the outage of Streams applications to the findings about a topic that is deleted or replaced.
-func (u Users) WithDeletion(topic string, findings []Finding) []Finding {
-	return u.with(findings, Harm(Outage, topic, fmt.Sprintf("Kafka Streams application will lose topic %q", topic),
+// Deletion judges a topic that is deleted or replaced.
+func (u Users) Deletion(topic string) []Finding {
+	return u.outage(topic, fmt.Sprintf("Kafka Streams application will lose topic %q", topic),
 		fmt.Sprintf("Apply deletes the topic, and %s. An application shuts down if an input topic is missing, and can fail "+
-			"or lose state without an internal topic. Stop the application first.", u.streamsUse())))
+			"or lose state without an internal topic. Stop the application first.", u.streamsUse()))
+}
+
+// outage returns the harm if an application uses the topic.
+func (u Users) outage(topic, summary, detail string) []Finding {
+	switch {
+	case len(u.Streams) > 0:
+		return []Finding{Harm(Outage, topic, summary, detail)}
+	case u.NotRead != "":
+		return []Finding{NotChecked(Outage, topic, fmt.Sprintf("whether a Kafka Streams application uses topic %q", topic), u.NotRead)}
+	default:
+		return nil
+	}
 }
 
 // WithGrowth adds the outage of Streams applications to the finding about a topic that gets more partitions.

@@ -82,7 +82,7 @@ func DefaultFindings(subject, causes string, ofTopics []Finding) []Finding {
 	var unread, read, unchecked []Finding
 	for _, f := range ofTopics {
 		switch {
-		case f.Summary == notCheckedSummary:
+		case f.IsNotChecked():
 			unchecked = append(unchecked, f)
 		case f.Risk == UnreadDataLoss:
 			unread = append(unread, f)

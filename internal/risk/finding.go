@@ -59,6 +59,12 @@ func NotChecked(name Name, object, question, reason string) Finding {
 	}
 }
 
+// IsNotChecked reports whether NotChecked made the finding.
+func (f Finding) IsNotChecked() bool { return f.Summary == notCheckedSummary }
+
+// AsNote returns the note that takes the place of a finding of NotChecked, for a check that passes without its facts.
+func (f Finding) AsNote() Finding { return Note("Plan passes without one of its checks", f.Detail) }
+
 // Quietly marks a finding about a value that is not known until the apply. Few values cause an outage, so a
 // warning about each unknown one would be noise.
 func (f Finding) Quietly() Finding {

@@ -14,10 +14,12 @@ func TestRepeatedPlansDoNotAddUp(t *testing.T) {
 	run := new(Run)
 	id := &tfprotov6.ResourceIdentityData{IdentityData: &tfprotov6.DynamicValue{MsgPack: []byte("orders")}}
 	reset := risk.Edit{Reset: []string{"retention.ms"}, Request: PlanToken(run.Command.SawPlan(t.Context(), "kafka_topic", id))}
-	seenByDefault := func() int { return len(run.PlanBrokerEdit(risk.Edit{Level: risk.DefaultLevel}).Edits("orders")) }
+	seenByDefault := func() int {
+		return len(run.Facts().PlanBrokerEdit(risk.Edit{Level: risk.DefaultLevel}).Edits("orders"))
+	}
 
-	run.PlanTopicEdit("orders", reset)
-	if earlier := run.PlanTopicEdit("orders", reset).Edits("orders"); len(earlier) != 0 {
+	run.Facts().PlanTopicEdit("orders", reset)
+	if earlier := run.Facts().PlanTopicEdit("orders", reset).Edits("orders"); len(earlier) != 0 {
 		t.Errorf("The second plan of a replacement sees %v", earlier)
 	}
 	if n := seenByDefault(); n != 1 {

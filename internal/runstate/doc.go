@@ -6,19 +6,11 @@
 //	command.go   Command: all guesses about the command that Terraform runs
 //	plan.go      Plan: the data that must not outlive one plan; topics.go has its names of topics
 //	nextplan.go  where one plan ends and the next begins, in terraform test and Stacks
-//	lazy.go      values that the first resource reads for all
 //	registry.go  the objects of a plan or apply, and their keys
 //	owners.go    one owner for each object, and one writer at a time
 //	handover.go  the one rule for an object that one resource destroys and another declares
 //	balance.go   the topics that kafka_cluster_balance and other resources of one configuration both move
-//	risks.go     findings of package risk as warnings and errors
-//	records.go   reads the facts about records for package risk, and groups.go those about consumer groups
-//	changes.go   the changes of configs and replicas that add up in one plan
-//	loss.go      reads as many of these facts as a loss of records needs
-//	writes.go    whether and when topics got recent records, and traffic.go what they get now
+//	risks.go     the checks of package riskcheck, and their findings as warnings and errors
 //	acls.go      the ACLs of the cluster and their planned changes; uses.go: the applications that run on their resources
 //	activity.go  pauses in Terraform's requests
-//	self.go      how brokers see Terraform
-//
-// applications.go reads the facts for the rules about producers, Kafka Streams and Kafka Connect.
 package runstate

@@ -6,6 +6,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // Plan has the data that must not outlive one plan: facts that its resources read once, and the changes that they
@@ -20,25 +21,13 @@ type Plan struct {
 	SoleWriters lazy.Cell[map[string][]string]
 	// BrokerValidation says whether brokers validate changes of their configs.
 	BrokerValidation lazy.Cell[BrokerValidation]
-	// BrokerLayers has the values that topics inherit, by broker ID.
-	BrokerLayers lazy.Map[int32, BrokerLayers]
 
-	changes plannedChanges
+	facts lazy.Cell[*riskcheck.Facts]
 
 	acls             lazy.Cell[*PlannedACLs]
 	reads            lazy.Cell[[]risk.Use]
 	topicNames       lazy.Cell[topicNames]
 	transactionalIDs lazy.Cell[transactionalIDs]
-
-	writes      knownWrites
-	limits      plannedLimits
-	traffic     lazy.Cell[risk.Traffic]
-	writeReader lazy.Cell[*kafkaapi.WriteReader]
-
-	self    lazy.Cell[risk.Self]
-	offsets lazy.Cell[*kafkaapi.OffsetReader]
-	sizes   lazy.Cell[partitionSizes]
-	groups  lazy.Cell[groupIndex]
 }
 
 // BrokerValidation is the result of a probe with validate_only.

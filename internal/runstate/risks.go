@@ -3,6 +3,7 @@
 package runstate
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,12 +12,32 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // ChecksRisks reports whether resources read facts for the rules of package risk. They do not in the plans
 // that Terraform repeats during an apply: the user has approved the plan, and new records or the apply's own
 // writes must not stop it halfway.
 func (r *Run) ChecksRisks() bool { return r.Kafka != nil && !r.Command.isCertainlyApply() }
+
+// CheckRisks runs all checks on a planned change, and returns their findings as warnings and errors.
+func (r *Run) CheckRisks(ctx context.Context, change riskcheck.Change) diag.Diagnostics {
+	if r.Command.isCertainlyApply() {
+		return nil
+	}
+	return r.Report(riskcheck.Check(ctx, r.Facts(), change)...)
+}
+
+// Facts returns the facts of the plan that a request belongs to.
+func (r *Run) Facts() *riskcheck.Facts { return r.Plan().facts.Value(r.newFacts) }
+
+func (r *Run) newFacts() *riskcheck.Facts {
+	return riskcheck.NewFacts(r.Kafka, riskcheck.Settings{
+		Offline:     r.Offline,
+		Protected:   r.ProtectedPrincipals,
+		IsDiscarded: func(request string) bool { return r.Command.isDiscarded(Owner{Token: request}) },
+	})
+}
 
 // Report returns findings as warnings, or as errors if fail_on_risks and accept_risks say so.
 func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {

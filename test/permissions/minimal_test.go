@@ -198,7 +198,7 @@ func implied(acl string) (describes string, alters bool) {
 }
 
 // aboutStreams matches the paragraph that asks for the ACLs of the risk checks, which are no part of these sets.
-var aboutStreams = regexp.MustCompile(`A Kafka Streams application .* cannot rule one out.*`)
+var aboutStreams = regexp.MustCompile(`.* Kafka Streams application .*`)
 
 // names reports whether one of the diagnostics names the ACL as one that an operation needs.
 func names(said acctest.Diagnostics, acl string) bool {

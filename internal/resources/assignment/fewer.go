@@ -63,7 +63,7 @@ func (p *operation) reportLastReplica(ctx context.Context, held placement.Assign
 	}
 
 	if len(partitions) > 0 && p.run.ChecksRisks() {
-		p.diags.Append(p.run.Report(risk.OneReplica(p.Topic, someIDs(partitions), p.run.Records(ctx, p.Topic))...)...)
+		p.diags.Append(p.run.Report(risk.OneReplica(p.Topic, someIDs(partitions), p.run.Facts().Records(ctx, p.Topic))...)...)
 	}
 }
 

@@ -22,8 +22,8 @@ func (p *operation) reportNewPartitions(ctx context.Context, added, total int, p
 	described := p.run.Kafka.PrefetchedConfigs(ctx, kafkaapi.Topic(p.Topic), kafkaapi.DescribeConfigsOptions{Keys: []string{key}})
 	policy, _ := kafkaapi.FindConfig(described.Configs, key)
 
-	finding := risk.NewPartitions(p.Topic, added, total, policy.Value, p.run.Records(ctx, p.Topic))
-	findings := p.run.Users(ctx, p.Topic).WithGrowth(p.Topic, finding)
+	finding := risk.NewPartitions(p.Topic, added, total, policy.Value, p.run.Facts().Records(ctx, p.Topic))
+	findings := p.run.Facts().Users(ctx, p.Topic).WithGrowth(p.Topic, finding)
 	if placed != "" && !slices.ContainsFunc(findings, p.run.Risks.Fails) { // in an error, it would bury the risk
 		findings[0].Detail += "\n\n" + placed
 	}
@@ -39,7 +39,7 @@ func (p *operation) reportUnknownReplicas(ctx context.Context) {
 	wanted := int(p.Config.PartitionCount())
 	switch {
 	case wanted == 0 && (p.Config.Partitions.IsUnknown() || p.Config.Assignment.IsUnknown()):
-		p.diags.Append(p.run.Report(risk.UnknownPartitions(p.Topic, p.run.Records(ctx, p.Topic))...)...)
+		p.diags.Append(p.run.Report(risk.UnknownPartitions(p.Topic, p.run.Facts().Records(ctx, p.Topic))...)...)
 	case wanted > 0:
 		if current := p.currentPartitions(ctx); current > 0 && wanted > current {
 			p.reportNewPartitions(ctx, wanted-current, wanted, "")

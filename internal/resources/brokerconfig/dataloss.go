@@ -30,7 +30,7 @@ func (r rules) dataLoss(ctx context.Context, planned configs.Planned, shared inh
 	var checking sync.WaitGroup
 	for i, topic := range described {
 		if topic.Err == nil {
-			checking.Go(func() { findings[i] = r.Run.CheckLoss(ctx, shared.of(topic).Loss()) })
+			checking.Go(func() { findings[i] = r.Run.Facts().CheckLoss(ctx, shared.of(topic).Loss()) })
 		} else if !errors.Is(topic.Err, kafkaapi.ErrUnknownTopic) {
 			err = cmp.Or(err, topic.Err)
 		}
@@ -60,7 +60,7 @@ func defaultsOf(planned configs.Planned, brokers described) risk.Defaults {
 // that the principal may not describe, but the log directories show them.
 func (r rules) allTopics(ctx context.Context) ([]kafkaapi.Entity, error) {
 	names, err := r.Run.Kafka.TopicNames(ctx)
-	sizes, sizesErr := r.Run.PartitionSizes(ctx)
+	sizes, sizesErr := r.Run.Facts().PartitionSizes(ctx)
 	names = slices.AppendSeq(names, maps.Keys(sizes))
 	slices.Sort(names)
 

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 const cleanupPolicy, retentionMs, retentionBytes = "log.cleanup.policy", "log.retention.ms", "log.retention.bytes"
@@ -89,7 +89,7 @@ func TestLosses(t *testing.T) {
 			t.Parallel()
 			planned := configs.Planned{Entity: test.entity, Change: test.change, Hidden: test.hidden}
 			edit, _ := configs.EditOf(t.Context(), planned)
-			got := newInheritance(edit, test.brokers.concernedBy(planned), runstate.EarlierChanges{}).DefaultCauses()
+			got := newInheritance(edit, test.brokers.concernedBy(planned), riskcheck.EarlierChanges{}).DefaultCauses()
 			if got != strings.Join(test.want, "\n") {
 				t.Errorf("losses are %q, expected %q", got, test.want)
 			}

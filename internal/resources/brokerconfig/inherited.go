@@ -11,16 +11,16 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // inheritance is the planned change as all topics inherit it, with the earlier changes of the plan.
 type inheritance struct {
 	risk.Inheritance
-	earlier runstate.EarlierChanges
+	earlier riskcheck.EarlierChanges
 }
 
-func newInheritance(edit risk.Edit, brokers []plannedBroker, earlier runstate.EarlierChanges) inheritance {
+func newInheritance(edit risk.Edit, brokers []plannedBroker, earlier riskcheck.EarlierChanges) inheritance {
 	layers := map[int32]risk.Layers{}
 	for _, broker := range brokers {
 		id, _ := broker.Entity.BrokerID()
@@ -55,7 +55,7 @@ func (r rules) topicRisks(ctx context.Context, planned configs.Planned, brokers 
 		edit.Reset = slices.DeleteFunc(edit.Reset, func(key string) bool { return key == keyUnclean })
 	}
 
-	shared := newInheritance(edit, concerned, r.Run.PlanBrokerEdit(edit))
+	shared := newInheritance(edit, concerned, r.Run.Facts().PlanBrokerEdit(edit))
 	return append(r.dataLoss(ctx, planned, shared), r.tooFewTogether(ctx, shared)...)
 }
 

@@ -21,7 +21,7 @@ func (r rules) recordLimits(ctx context.Context, planned configs.Planned, defaul
 		return nil
 	}
 
-	resets := r.Run.PlanLimitDefaults(defaults)
+	resets := r.Run.Facts().PlanLimitDefaults(defaults)
 	topics, err := r.allTopics(ctx)
 	described := r.Run.Kafka.DescribeConfigs(ctx, topics, kafkaapi.DescribeConfigsOptions{Keys: risk.LimitKeys()})
 
@@ -30,7 +30,7 @@ func (r rules) recordLimits(ctx context.Context, planned configs.Planned, defaul
 	for i, topic := range described {
 		if topic.Err == nil {
 			limits := risk.LimitsByDefaults(topic.Entity.Name, configs.OwnAfter(topic, resets[topic.Entity.Name]), defaults)
-			checking.Go(func() { findings[i] = r.Run.CheckLimits(ctx, limits) })
+			checking.Go(func() { findings[i] = r.Run.Facts().CheckLimits(ctx, limits) })
 		} else if !errors.Is(topic.Err, kafkaapi.ErrUnknownTopic) {
 			err = cmp.Or(err, topic.Err)
 		}

@@ -28,15 +28,15 @@ func (r topicRules) applications(ctx context.Context, planned Planned) []risk.Fi
 	}
 
 	change := effective(planned, described.Configs, kafkaapi.SourceDynamicTopic)
-	findings := r.Run.CheckLimits(ctx, risk.LimitsByConfigs(topic, change))
+	findings := r.Run.Facts().CheckLimits(ctx, risk.LimitsByConfigs(topic, change))
 	if reset := planned.Change.Delete; risk.ConcernsLimits(reset) {
-		for _, defaults := range r.Run.PlanLimitResets(topic, reset) {
-			findings = append(findings, r.Run.CheckLimits(ctx, risk.LimitsByDefaults(topic, OwnAfter(described, reset), defaults))...)
+		for _, defaults := range r.Run.Facts().PlanLimitResets(topic, reset) {
+			findings = append(findings, r.Run.Facts().CheckLimits(ctx, risk.LimitsByDefaults(topic, OwnAfter(described, reset), defaults))...)
 		}
 	}
 
 	if concernsConnect && change.EndsPureCompaction() {
-		findings = append(findings, risk.ConnectOutage(topic, change, r.Run.ConnectGroups(ctx))...)
+		findings = append(findings, risk.ConnectOutage(topic, change, r.Run.Facts().ConnectGroups(ctx))...)
 	}
 	return findings
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -128,7 +129,7 @@ func inheritanceAt(
 	base := LayersOf(described)
 	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 
-	found := make([]runstate.BrokerLayers, len(ids))
+	found := make([]riskcheck.BrokerLayers, len(ids))
 	var reading sync.WaitGroup
 	for i, id := range ids {
 		reading.Go(func() { found[i] = brokerLayers(ctx, run, described.Entity, base, id) })
@@ -151,18 +152,18 @@ func inheritanceAt(
 
 // brokerLayers asks each broker once in a plan. One that may not describe itself describes the topic instead, which
 // needs no permission on the cluster. base has the values of the topic at any broker.
-func brokerLayers(ctx context.Context, run *runstate.Run, topic kafkaapi.Entity, base risk.Layers, id int32) runstate.BrokerLayers {
-	read := func(entity kafkaapi.Entity, keys []string) (runstate.BrokerLayers, error) {
+func brokerLayers(ctx context.Context, run *runstate.Run, topic kafkaapi.Entity, base risk.Layers, id int32) riskcheck.BrokerLayers {
+	read := func(entity kafkaapi.Entity, keys []string) (riskcheck.BrokerLayers, error) {
 		options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: keys, At: &id}
 		described := run.Kafka.DescribeConfigs(ctx, []kafkaapi.Entity{entity}, options)[0]
 
 		layers := LayersOf(described)
 		layers[risk.TopicLevel] = nil
 		isDown := errors.Is(described.Err, kafkaapi.ErrBrokerUnavailable)
-		return runstate.BrokerLayers{Layers: layers, IsDown: isDown, OfTopic: entity == topic && !isDown}, described.Err
+		return riskcheck.BrokerLayers{Layers: layers, IsDown: isDown, OfTopic: entity == topic && !isDown}, described.Err
 	}
 
-	found := run.Plan().BrokerLayers.Of(id).Value(func() runstate.BrokerLayers {
+	found := run.Facts().BrokerLayers.Of(id).Value(func() riskcheck.BrokerLayers {
 		found, err := read(kafkaapi.BrokerEntity(id), nil)
 		if err != nil && !found.IsDown {
 			found, _ = read(topic, risk.LayerKeys())
@@ -196,7 +197,7 @@ func completed(layers, base risk.Layers) risk.Layers {
 // changes that other resources plan for it. minimum is that config as any broker describes it for the topic.
 func CheckReplicas(ctx context.Context, run *runstate.Run, change risk.ReplicaChange, minimum kafkaapi.Config) []risk.Finding {
 	change.Request = runstate.PlanToken(ctx)
-	earlier := run.PlanReplicas(change)
+	earlier := run.Facts().PlanReplicas(change)
 
 	described := kafkaapi.EntityConfigs{Entity: kafkaapi.Topic(change.Topic), Configs: []kafkaapi.Config{minimum}}
 	edits := earlier.Edits(change.Topic)

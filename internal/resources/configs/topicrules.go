@@ -50,7 +50,7 @@ func (r topicRules) risks(ctx context.Context, planned Planned) []risk.Finding {
 	}
 
 	name := planned.Entity.Name
-	earlier, topic := r.Run.PlanTopicEdit(name, edit), r.Run.Partitions(ctx, name)
+	earlier, topic := r.Run.Facts().PlanTopicEdit(name, edit), r.Run.Facts().Partitions(ctx, name)
 	inheritance := topicInheritance(ctx, r.Run, described, topic, edit)
 	inheritance.Others = earlier.Edits(name)
 
@@ -62,7 +62,7 @@ func (r topicRules) risks(ctx context.Context, planned Planned) []risk.Finding {
 	replication := risk.Replication{Partitions: ReplicaCounts(topic), Capped: r.Run.Kafka.CapsMinInSync()}
 
 	return slices.Concat(
-		r.Run.CheckLoss(ctx, inheritance.Loss()),
+		r.Run.Facts().CheckLoss(ctx, inheritance.Loss()),
 		r.outage(ctx, planned, inheritance.WithMinimums(change, replication.Partitions), nil),
 		inheritance.Together(replication, earlier.OfTopics[name].Replicas),
 	)

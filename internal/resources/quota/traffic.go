@@ -24,7 +24,7 @@ func (r *Resource) judge(ctx context.Context, all allQuotas, e kafkaapi.QuotaEnt
 	var traffic risk.Traffic
 	writes := r.Run.Writes(ctx, slices.Concat(slices.Collect(maps.Values(topics))...)...)
 	if slices.ContainsFunc(slices.Collect(maps.Values(writes)), risk.Writes.MaybeRecent) {
-		traffic = r.Run.Traffic(ctx)
+		traffic = r.Run.Facts().Traffic(ctx)
 	}
 	return append(change.Findings(), change.TrafficFindings(topics, traffic)...)
 }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // former is the topic that a plan started from.
@@ -60,19 +60,7 @@ func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diag
 
 // reportDeletion reports the records that are lost and the applications that fail when apply deletes the topic.
 func (r *Resource) reportDeletion(ctx context.Context, f former, reason string) diag.Diagnostics {
-	if !r.run.ChecksRisks() && r.run.Offline == "" {
-		return nil
-	}
-	if f.Protected {
-		reason += " The topic is protected, but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion."
-	}
-
-	findings := r.run.CheckLoss(ctx, risk.LossByDeletion(f.Name, reason))
-	findings = r.run.Users(ctx, f.Name).WithDeletion(f.Name, findings)
-	if f.Protected && findings[0].IsNote() { // Terraform folds notes, and the plan has to name each protected topic.
-		findings[0].Summary = fmt.Sprintf("All records of topic %q will be deleted", f.Name)
-	}
-	return r.run.Report(findings...)
+	return r.run.CheckRisks(ctx, riskcheck.TopicDeletion{Topic: f.Name, Reason: reason, IsProtected: f.Protected})
 }
 
 // planDestroy allows the deletion of a topic.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"context"
@@ -9,9 +9,9 @@ import (
 )
 
 // Self returns how brokers see Terraform. Call it after a request has succeeded.
-func (r *Run) Self(ctx context.Context) risk.Self {
-	return r.Plan().self.Value(func() risk.Self {
-		id := r.Kafka.Identity(ctx)
+func (f *Facts) Self(ctx context.Context) risk.Self {
+	return f.self.Value(func() risk.Self {
+		id := f.kafka.Identity(ctx)
 		return risk.Self{
 			Names:          id.Names,
 			OutsideACLs:    id.OutsideACLs,
@@ -20,7 +20,7 @@ func (r *Run) Self(ctx context.Context) risk.Self {
 			Mechanism:      string(id.Mechanism),
 			HasCertificate: id.HasCertificate,
 			Address:        id.Address,
-			Protected:      r.ProtectedPrincipals,
+			Protected:      f.settings.Protected,
 		}
 	})
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"context"
@@ -23,21 +23,21 @@ type groupIndex struct {
 
 // Groups returns all groups of the cluster, sorted by name. They are read once in a plan. reason says why some may be
 // missing and what to do, and is empty if none is.
-func (r *Run) Groups(ctx context.Context) (groups []*kafkaapi.ConsumerGroup, reason string) {
-	index := r.groups(ctx)
+func (f *Facts) Groups(ctx context.Context) (groups []*kafkaapi.ConsumerGroup, reason string) {
+	index := f.groups(ctx)
 	return index.all, index.notRead
 }
 
 // GroupsOf is Groups for those that have an offset for a topic, or members that read it.
-func (r *Run) GroupsOf(ctx context.Context, topic string) (groups []*kafkaapi.ConsumerGroup, reason string) {
-	index := r.groups(ctx)
+func (f *Facts) GroupsOf(ctx context.Context, topic string) (groups []*kafkaapi.ConsumerGroup, reason string) {
+	index := f.groups(ctx)
 	return index.ofTopic[topic], index.notRead
 }
 
 // StreamsUsing is Groups for the Kafka Streams applications with members that use a topic: as an input, a changelog
 // or a repartition topic. Kafka does not show the outputs of an application.
-func (r *Run) StreamsUsing(ctx context.Context, topic string) (groups []*kafkaapi.ConsumerGroup, reason string) {
-	index := r.groups(ctx)
+func (f *Facts) StreamsUsing(ctx context.Context, topic string) (groups []*kafkaapi.ConsumerGroup, reason string) {
+	index := f.groups(ctx)
 	for _, group := range index.all {
 		if streamsUses(group, topic) {
 			groups = append(groups, group)
@@ -72,9 +72,9 @@ func isStreamsTopic(application, topic string) bool {
 	return ok && (strings.HasSuffix(rest, "-changelog") || strings.HasSuffix(rest, "-repartition"))
 }
 
-func (r *Run) groups(ctx context.Context) groupIndex {
-	return r.Plan().groups.Value(func() groupIndex {
-		groups, err := r.Kafka.ConsumerGroups(ctx)
+func (f *Facts) groups(ctx context.Context) groupIndex {
+	return f.groupIndex.Value(func() groupIndex {
+		groups, err := f.kafka.ConsumerGroups(ctx)
 
 		index := indexGroups(groups)
 		index.notRead = notRead(err)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"context"
@@ -22,8 +22,8 @@ type plannedLimits struct {
 }
 
 // PlanLimitResets records the configs that a topic loses, and returns the lower limits of brokers that are planned so far.
-func (r *Run) PlanLimitResets(topic string, keys []string) []risk.Defaults {
-	p := &r.Plan().limits
+func (f *Facts) PlanLimitResets(topic string, keys []string) []risk.Defaults {
+	p := &f.limits
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -35,8 +35,8 @@ func (r *Run) PlanLimitResets(topic string, keys []string) []risk.Defaults {
 }
 
 // PlanLimitDefaults records lower limits of brokers, and returns the configs that topics lose so far.
-func (r *Run) PlanLimitDefaults(defaults risk.Defaults) map[string][]string {
-	p := &r.Plan().limits
+func (f *Facts) PlanLimitDefaults(defaults risk.Defaults) map[string][]string {
+	p := &f.limits
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -45,28 +45,28 @@ func (r *Run) PlanLimitDefaults(defaults risk.Defaults) map[string][]string {
 }
 
 // CheckLimits reads the facts that lower limits on records need, and returns their findings.
-func (r *Run) CheckLimits(ctx context.Context, limits risk.RecordLimits) []risk.Finding {
+func (f *Facts) CheckLimits(ctx context.Context, limits risk.RecordLimits) []risk.Finding {
 	if !limits.NeedsWrites() {
 		return nil
 	}
 
-	writes := r.Writes(ctx, limits.Topic)[limits.Topic]
+	writes := f.Writes(ctx, limits.Topic)[limits.Topic]
 	traffic := risk.Traffic{Began: writes.At}
 	if limits.NeedsTraffic(writes) {
-		traffic = r.Traffic(ctx)
-		writes = r.readWrites(ctx, []string{limits.Topic})[limits.Topic]
-		r.addProducers(ctx, limits.Topic, writes)
+		traffic = f.Traffic(ctx)
+		writes = f.readWrites(ctx, []string{limits.Topic})[limits.Topic]
+		f.addProducers(ctx, limits.Topic, writes)
 	}
 	return limits.Findings(writes, traffic)
 }
 
-func (r *Run) addProducers(ctx context.Context, topic string, writes risk.Writes) {
+func (f *Facts) addProducers(ctx context.Context, topic string, writes risk.Writes) {
 	for i, p := range writes.Partitions {
 		if !p.NeedsProducers(writes.At) {
 			continue
 		}
 
-		producers, err := r.Kafka.Producers(ctx, kafkaapi.Replica{Topic: topic, Partition: p.ID, Broker: p.Leader})
+		producers, err := f.kafka.Producers(ctx, kafkaapi.Replica{Topic: topic, Partition: p.ID, Broker: p.Leader})
 		if err != nil {
 			return // most principals of plans lack READ, and the doubt stays a note
 		}
@@ -77,18 +77,14 @@ func (r *Run) addProducers(ctx context.Context, topic string, writes risk.Writes
 }
 
 // Users returns the groups whose members use a topic now.
-func (r *Run) Users(ctx context.Context, topic string) risk.Users {
-	if r.Kafka == nil {
-		return risk.Users{}
-	}
-
-	applications, reason := r.StreamsUsing(ctx, topic)
+func (f *Facts) Users(ctx context.Context, topic string) risk.Users {
+	applications, reason := f.StreamsUsing(ctx, topic)
 	users := risk.Users{NotRead: reason}
 	for _, group := range applications {
 		users.Streams = append(users.Streams, group.Name)
 	}
 
-	groups, _ := r.GroupsOf(ctx, topic)
+	groups, _ := f.GroupsOf(ctx, topic)
 	for _, group := range groups {
 		if _, reads := group.Reads[topic]; reads && group.ProtocolType == "consumer" && !group.Streams {
 			users.Consumers = append(users.Consumers, group.Name)
@@ -98,8 +94,8 @@ func (r *Run) Users(ctx context.Context, topic string) risk.Users {
 }
 
 // ConnectGroups returns the groups of the Kafka Connect clusters that the principal can see.
-func (r *Run) ConnectGroups(ctx context.Context) []string {
-	groups, _ := r.Groups(ctx)
+func (f *Facts) ConnectGroups(ctx context.Context) []string {
+	groups, _ := f.Groups(ctx)
 
 	var names []string
 	for _, group := range groups {

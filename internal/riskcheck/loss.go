@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"context"
@@ -12,15 +12,15 @@ import (
 )
 
 // CheckLoss reads the facts that a loss needs, and returns its findings.
-func (r *Run) CheckLoss(ctx context.Context, loss risk.Loss) []risk.Finding {
+func (f *Facts) CheckLoss(ctx context.Context, loss risk.Loss) []risk.Finding {
 	var records risk.Records
 	if loss.NeedsRecords() {
-		records = r.Records(ctx, loss.Topic)
+		records = f.Records(ctx, loss.Topic)
 	}
 
 	// Each step is needed only if the facts so far leave records in danger.
 	for _, add := range []func(context.Context, risk.Loss, *risk.Records){
-		r.addKeptSoon, r.addKept, r.addSizes, r.addGroups, r.addMarkers, r.addRecent,
+		f.addKeptSoon, f.addKept, f.addSizes, f.addGroups, f.addMarkers, f.addRecent,
 	} {
 		if records.NotRead == "" && loss.DeletesSoon(records) {
 			add(ctx, loss, &records)
@@ -30,13 +30,13 @@ func (r *Run) CheckLoss(ctx context.Context, loss risk.Loss) []risk.Finding {
 }
 
 // addKeptSoon comes before addKept. If the records stay for some time, they stay now, and need no second request.
-func (r *Run) addKeptSoon(ctx context.Context, loss risk.Loss, records *risk.Records) {
+func (f *Facts) addKeptSoon(ctx context.Context, loss risk.Loss, records *risk.Records) {
 	soon, _ := loss.MaxAgeSoon()
 	if soon <= 0 {
 		return
 	}
 
-	kept := r.offsets().NewerThan(ctx, loss.Topic, soon)
+	kept := f.offsets().NewerThan(ctx, loss.Topic, soon)
 	records.NotRead = notRead(kept.Err)
 	maxAge, _ := loss.MaxAge()
 	for i, p := range records.Partitions {
@@ -47,21 +47,21 @@ func (r *Run) addKeptSoon(ctx context.Context, loss risk.Loss, records *risk.Rec
 	}
 }
 
-func (r *Run) addKept(ctx context.Context, loss risk.Loss, records *risk.Records) {
+func (f *Facts) addKept(ctx context.Context, loss risk.Loss, records *risk.Records) {
 	maxAge, ok := loss.MaxAge()
 	if !ok {
 		return
 	}
 
-	kept := r.offsets().NewerThan(ctx, loss.Topic, maxAge)
+	kept := f.offsets().NewerThan(ctx, loss.Topic, maxAge)
 	records.NotRead = notRead(kept.Err)
 	for i, p := range records.Partitions {
 		records.Partitions[i].Kept = kept.First[p.ID]
 	}
 }
 
-func (r *Run) addSizes(ctx context.Context, loss risk.Loss, records *risk.Records) {
-	sizes, err := r.PartitionSizes(ctx)
+func (f *Facts) addSizes(ctx context.Context, loss risk.Loss, records *risk.Records) {
+	sizes, err := f.PartitionSizes(ctx)
 	for i, p := range records.Partitions {
 		if size, known := sizes[loss.Topic][p.ID]; known {
 			records.Partitions[i].Bytes = size
@@ -71,16 +71,16 @@ func (r *Run) addSizes(ctx context.Context, loss risk.Loss, records *risk.Record
 	}
 
 	// This is no step of its own, because local sizes alone would make a tiered topic look safe.
-	r.addLocal(ctx, loss, records)
+	f.addLocal(ctx, loss, records)
 }
 
 // addLocal adds the part of the records that is only in tiered storage. After an error, all records may be there.
-func (r *Run) addLocal(ctx context.Context, loss risk.Loss, records *risk.Records) {
+func (f *Facts) addLocal(ctx context.Context, loss risk.Loss, records *risk.Records) {
 	if !loss.MayBeTiered() {
 		return
 	}
 
-	local := r.offsets().Local(ctx, loss.Topic)
+	local := f.offsets().Local(ctx, loss.Topic)
 	if errors.Is(local.Err, kafkaapi.ErrUnsupported) && !loss.IsTiered() {
 		return // this Kafka is older than tiered storage
 	}
@@ -93,8 +93,8 @@ func (r *Run) addLocal(ctx context.Context, loss risk.Loss, records *risk.Record
 	*records = records.WithTieredSizes()
 }
 
-func (r *Run) addGroups(ctx context.Context, loss risk.Loss, records *risk.Records) {
-	groups, reason := r.GroupsOf(ctx, loss.Topic)
+func (f *Facts) addGroups(ctx context.Context, loss risk.Loss, records *risk.Records) {
+	groups, reason := f.GroupsOf(ctx, loss.Topic)
 	records.GroupsNotRead = reason
 
 	for _, g := range groups {
@@ -109,17 +109,17 @@ func (r *Run) addGroups(ctx context.Context, loss risk.Loss, records *risk.Recor
 	}
 }
 
-func (r *Run) addMarkers(ctx context.Context, loss risk.Loss, records *risk.Records) {
+func (f *Facts) addMarkers(ctx context.Context, loss risk.Loss, records *risk.Records) {
 	ids := loss.MayEndWithMarker(*records)
 	if len(ids) == 0 {
 		return
 	}
 
-	topic := r.Kafka.DescribeTopics(ctx, []string{loss.Topic})[0]
+	topic := f.kafka.DescribeTopics(ctx, []string{loss.Topic})[0]
 	asked := slices.DeleteFunc(slices.Clone(topic.Partitions), func(p kafkaapi.PartitionDescription) bool {
 		return !slices.Contains(ids, p.Partition)
 	})
-	ends, err := r.Kafka.EndsWithMarker(ctx, loss.Topic, asked)
+	ends, err := f.kafka.EndsWithMarker(ctx, loss.Topic, asked)
 
 	records.MarkersNotRead = err != nil || topic.Err != nil
 	for i, p := range records.Partitions {
@@ -128,12 +128,12 @@ func (r *Run) addMarkers(ctx context.Context, loss risk.Loss, records *risk.Reco
 }
 
 // addRecent ignores an error, after which no group counts as keeping up.
-func (r *Run) addRecent(ctx context.Context, loss risk.Loss, records *risk.Records) {
+func (f *Facts) addRecent(ctx context.Context, loss risk.Loss, records *risk.Records) {
 	if !loss.NeedsRecent(*records) {
 		return
 	}
 
-	recent := r.offsets().NewerThan(ctx, loss.Topic, risk.CommitDelay.Milliseconds())
+	recent := f.offsets().NewerThan(ctx, loss.Topic, risk.CommitDelay.Milliseconds())
 	for i, p := range records.Partitions {
 		if first, known := recent.First[p.ID]; known {
 			records.Partitions[i].Recent = first

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"cmp"
@@ -12,21 +12,21 @@ import (
 )
 
 // Traffic watches all topics for risk.TrafficWindow, so that a plan waits once however many topics it changes.
-func (r *Run) Traffic(ctx context.Context) risk.Traffic {
-	return r.Plan().traffic.Value(func() risk.Traffic {
+func (f *Facts) Traffic(ctx context.Context) risk.Traffic {
+	return f.traffic.Value(func() risk.Traffic {
 		traffic := risk.Traffic{Began: time.Now()}
-		from := r.Kafka.EndOffsets(ctx)
-		before, beforeErr := r.Kafka.ReplicaSizes(ctx, kafkaapi.EveryReplica())
+		from := f.kafka.EndOffsets(ctx)
+		before, beforeErr := f.kafka.ReplicaSizes(ctx, kafkaapi.EveryReplica())
 
 		select {
 		case <-time.After(risk.TrafficWindow):
 		case <-ctx.Done():
 		}
 
-		after, afterErr := r.Kafka.ReplicaSizes(ctx, kafkaapi.EveryReplica())
+		after, afterErr := f.kafka.ReplicaSizes(ctx, kafkaapi.EveryReplica())
 		traffic.Lasted, traffic.SizesNotRead = time.Since(traffic.Began), notRead(cmp.Or(beforeErr, afterErr))
 
-		for leader, end := range r.Kafka.EndOffsets(ctx) {
+		for leader, end := range f.kafka.EndOffsets(ctx) {
 			start, hasLed := from[leader]
 			flow := risk.Flow{Leader: leader.Broker, From: start, End: end}
 			if size, isKnown := before[leader]; isKnown {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"maps"
@@ -38,15 +38,15 @@ func (e EarlierChanges) Edits(topic string) []risk.Edit {
 }
 
 // PlanTopicEdit records an edit of a topic's configs.
-func (r *Run) PlanTopicEdit(topic string, edit risk.Edit) EarlierChanges {
-	p := &r.Plan().changes
+func (f *Facts) PlanTopicEdit(topic string, edit risk.Edit) EarlierChanges {
+	p := &f.changes
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	changes := p.ofTopics[topic]
 	changes.Edits = withoutRepeated(changes.Edits, edit)
 	p.set(topic, changes)
-	earlier := r.earlier(p, topic)
+	earlier := f.earlier(p, topic)
 
 	changes.Edits = append(changes.Edits, edit)
 	p.set(topic, changes)
@@ -54,25 +54,25 @@ func (r *Run) PlanTopicEdit(topic string, edit risk.Edit) EarlierChanges {
 }
 
 // PlanReplicas records a change of a topic's replicas.
-func (r *Run) PlanReplicas(change risk.ReplicaChange) EarlierChanges {
-	p := &r.Plan().changes
+func (f *Facts) PlanReplicas(change risk.ReplicaChange) EarlierChanges {
+	p := &f.changes
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	earlier, changes := r.earlier(p, change.Topic), p.ofTopics[change.Topic]
+	earlier, changes := f.earlier(p, change.Topic), p.ofTopics[change.Topic]
 	changes.Replicas = append(changes.Replicas, change)
 	p.set(change.Topic, changes)
 	return earlier
 }
 
 // PlanBrokerEdit records an edit of a broker's configs or of the cluster default.
-func (r *Run) PlanBrokerEdit(edit risk.Edit) EarlierChanges {
-	p := &r.Plan().changes
+func (f *Facts) PlanBrokerEdit(edit risk.Edit) EarlierChanges {
+	p := &f.changes
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	p.ofBrokers = withoutRepeated(p.ofBrokers, edit)
-	earlier := r.earlier(p, slices.Collect(maps.Keys(p.ofTopics))...)
+	earlier := f.earlier(p, slices.Collect(maps.Keys(p.ofTopics))...)
 
 	p.ofBrokers = append(p.ofBrokers, edit)
 	return earlier
@@ -92,9 +92,9 @@ func (p *plannedChanges) set(topic string, changes TopicChanges) {
 
 // earlier returns a copy of the changes of brokers and of some topics, without those of plans that Terraform has
 // discarded. The caller holds the mutex.
-func (r *Run) earlier(p *plannedChanges, topics ...string) EarlierChanges {
-	isStaleEdit := func(e risk.Edit) bool { return r.Command.isDiscarded(Owner{Token: e.Request}) }
-	isStaleChange := func(c risk.ReplicaChange) bool { return r.Command.isDiscarded(Owner{Token: c.Request}) }
+func (f *Facts) earlier(p *plannedChanges, topics ...string) EarlierChanges {
+	isStaleEdit := func(e risk.Edit) bool { return f.settings.IsDiscarded(e.Request) }
+	isStaleChange := func(c risk.ReplicaChange) bool { return f.settings.IsDiscarded(c.Request) }
 
 	earlier := EarlierChanges{
 		OfBrokers: slices.DeleteFunc(slices.Clone(p.ofBrokers), isStaleEdit),

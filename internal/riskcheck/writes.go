@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"context"
@@ -13,11 +13,11 @@ import (
 
 // Writes returns whether and when topics got recent records, by name. It reads each topic once in a plan. A topic
 // that does not exist has no records.
-func (r *Run) Writes(ctx context.Context, topics ...string) map[string]risk.Writes {
-	known := &r.Plan().writes
+func (f *Facts) Writes(ctx context.Context, topics ...string) map[string]risk.Writes {
+	known := &f.writes
 	found, missing := known.get(topics)
 
-	for name, writes := range r.readWrites(ctx, missing) {
+	for name, writes := range f.readWrites(ctx, missing) {
 		found[name] = writes
 		known.add(name, writes)
 	}
@@ -25,16 +25,9 @@ func (r *Run) Writes(ctx context.Context, topics ...string) map[string]risk.Writ
 }
 
 // readWrites asks the brokers, also about topics that the plan has read before.
-func (r *Run) readWrites(ctx context.Context, topics []string) map[string]risk.Writes {
+func (f *Facts) readWrites(ctx context.Context, topics []string) map[string]risk.Writes {
 	found := make(map[string]risk.Writes, len(topics))
-	if r.Kafka == nil {
-		for _, name := range topics {
-			found[name] = risk.Writes{NotRead: r.Offline}
-		}
-		return found
-	}
-
-	reader := r.Plan().writeReader.Value(func() *kafkaapi.WriteReader { return r.Kafka.NewWriteReader(risk.RecentWindow) })
+	reader := f.writeReader.Value(func() *kafkaapi.WriteReader { return f.kafka.NewWriteReader(risk.RecentWindow) })
 	for i, read := range reader.Read(ctx, topics) {
 		writes := risk.Writes{At: read.At}
 		if !errors.Is(read.Err, kafkaapi.ErrUnknownTopic) {
@@ -51,7 +44,7 @@ func (r *Run) readWrites(ctx context.Context, topics []string) map[string]risk.W
 	return found
 }
 
-// knownWrites has the topics that a plan has read. It is no LazyMap, because one call reads many topics together.
+// knownWrites has the topics that a plan has read. It is no lazy.Map, because one call reads many topics together.
 type knownWrites struct {
 	mu      sync.Mutex
 	byTopic map[string]risk.Writes

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"context"
@@ -13,12 +13,8 @@ import (
 )
 
 // Records returns the first and last offsets of a topic. One that does not exist has no records.
-func (r *Run) Records(ctx context.Context, topic string) risk.Records {
-	if r.Kafka == nil {
-		return risk.Records{NotRead: r.Offline}
-	}
-
-	found := r.offsets().All(ctx, topic)
+func (f *Facts) Records(ctx context.Context, topic string) risk.Records {
+	found := f.offsets().All(ctx, topic)
 	if errors.Is(found.Err, kafkaapi.ErrUnknownTopic) && len(found.Partitions) == 0 {
 		return risk.Records{}
 	}
@@ -42,8 +38,8 @@ func (r *Run) Records(ctx context.Context, topic string) risk.Records {
 }
 
 // Partitions returns a topic with its replicas. Calls for many topics share requests.
-func (r *Run) Partitions(ctx context.Context, topic string) kafkaapi.TopicDescription {
-	return r.offsets().Partitions(ctx, topic)
+func (f *Facts) Partitions(ctx context.Context, topic string) kafkaapi.TopicDescription {
+	return f.offsets().Partitions(ctx, topic)
 }
 
 // notRead returns why a fact is missing and what to do, empty without an error.
@@ -60,8 +56,8 @@ func notRead(err error) string {
 	}
 }
 
-func (r *Run) offsets() *kafkaapi.OffsetReader {
-	return r.Plan().offsets.Value(r.Kafka.NewOffsetReader)
+func (f *Facts) offsets() *kafkaapi.OffsetReader {
+	return f.offsetReader.Value(f.kafka.NewOffsetReader)
 }
 
 // partitionSizes has the results of PartitionSizes.
@@ -72,10 +68,10 @@ type partitionSizes struct {
 
 // PartitionSizes returns the bytes of the largest replica by topic and partition. With an error, it returns those
 // of the brokers that answered.
-func (r *Run) PartitionSizes(ctx context.Context) (map[string]map[int32]int64, error) {
-	found := r.Plan().sizes.Value(func() partitionSizes {
-		cluster, err := r.Kafka.Cluster(ctx)
-		brokers := r.Kafka.DescribeAllReplicas(ctx, cluster.BrokerIDs())
+func (f *Facts) PartitionSizes(ctx context.Context) (map[string]map[int32]int64, error) {
+	found := f.sizes.Value(func() partitionSizes {
+		cluster, err := f.kafka.Cluster(ctx)
+		brokers := f.kafka.DescribeAllReplicas(ctx, cluster.BrokerIDs())
 		for _, broker := range brokers {
 			if broker.Err != nil {
 				err = fmt.Errorf("sizes of partitions: %w", broker.Err)
@@ -90,3 +86,6 @@ func (r *Run) PartitionSizes(ctx context.Context) (map[string]map[int32]int64, e
 	})
 	return found.sizes, found.err
 }
+
+// NotRead is notRead for the readers of ACLs in package runstate.
+func NotRead(err error) string { return notRead(err) }

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"context"
+
+	"github.com/hashicorp/terraform-plugin-log/tflog"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// Change is the planned change of one resource, as far as it can do harm.
+type Change interface {
+	// record tells the later resources of the plan about the change, and notes the earlier ones that add up with it.
+	record(f *Facts)
+}
+
+// alone is embedded in a Change that adds up with no other.
+type alone struct{}
+
+func (alone) record(*Facts) {}
+
+// judgedOffline is a Change that must not pass while the cluster's address is unknown. All others do, because the
+// cluster is usually new.
+type judgedOffline interface {
+	offline(reason string) []risk.Finding
+}
+
+// check finds one kind of harm in one kind of Change.
+type check struct {
+	// name completes "The provider checks".
+	name string
+	// judge reads the facts and calls the rules. It reports a fact that it cannot read with risk.NotChecked.
+	judge judge
+	// needs has the readers of Facts that judge may call.
+	needs    []string
+	ifUnread unread
+}
+
+type judge func(ctx context.Context, f *Facts, change Change) []risk.Finding
+
+// on returns a judge that ignores all other kinds of changes than C.
+func on[C Change](judgeKind func(context.Context, *Facts, C) []risk.Finding) judge {
+	return func(ctx context.Context, f *Facts, change Change) []risk.Finding {
+		if kind, applies := change.(C); applies {
+			return judgeKind(ctx, f, kind)
+		}
+		return nil
+	}
+}
+
+func needs(readers ...string) []string { return readers }
+
+// unread says what a fact means that cannot be read.
+type unread int
+
+const (
+	// fails means that the plan fails as if the risk had been found.
+	fails unread = iota
+	// notes means that the plan passes with a note.
+	notes
+)
+
+// Check runs all checks on a change, and returns their findings.
+func Check(ctx context.Context, f *Facts, change Change) []risk.Finding {
+	if f.kafka == nil {
+		if judged, ok := change.(judgedOffline); ok && f.settings.Offline != "" {
+			return judged.offline(f.settings.Offline)
+		}
+		return nil
+	}
+
+	change.record(f)
+
+	var findings []risk.Finding
+	for _, c := range checks {
+		findings = append(findings, c.run(ctx, f, change)...)
+	}
+	return findings
+}
+
+func (c check) run(ctx context.Context, f *Facts, change Change) []risk.Finding {
+	findings := c.judge(ctx, f, change)
+	for i, finding := range findings {
+		if finding.IsNotChecked() && c.ifUnread == notes {
+			findings[i] = finding.AsNote()
+		}
+	}
+
+	if len(findings) > 0 {
+		tflog.Debug(ctx, "A risk check has findings", map[string]any{"check": c.name, "needs": c.needs, "findings": len(findings)})
+	}
+	return findings
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// TopicDeletion is a topic that the plan deletes or replaces.
+type TopicDeletion struct {
+	alone
+	Topic string
+	// Reason says in full sentences why the plan deletes it.
+	Reason string
+	// IsProtected says that only deletable_topics allows the deletion.
+	IsProtected bool
+}
+
+func (d TopicDeletion) loss() risk.Loss {
+	if d.IsProtected {
+		d.Reason += " The topic is protected, but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion."
+	}
+	return risk.LossByDeletion(d.Topic, d.Reason)
+}
+
+func (d TopicDeletion) offline(reason string) []risk.Finding {
+	return d.loss().Findings(risk.Records{NotRead: reason})
+}
+
+func deletedRecords(ctx context.Context, f *Facts, d TopicDeletion) []risk.Finding {
+	findings := f.CheckLoss(ctx, d.loss())
+	switch {
+	case !findings[0].IsNote():
+	case len(f.Users(ctx, d.Topic).Streams) > 0:
+		return nil // the note would call the topic unused
+	case d.IsProtected: // Terraform folds notes, and the plan has to name each protected topic
+		findings[0].Summary = fmt.Sprintf("All records of topic %q will be deleted", d.Topic)
+	}
+	return findings
+}
+
+func deletedFromStreams(ctx context.Context, f *Facts, d TopicDeletion) []risk.Finding {
+	return f.Users(ctx, d.Topic).Deletion(d.Topic)
+}

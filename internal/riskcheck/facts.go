@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// Facts reads the cluster for the checks of one plan, and has the changes that its resources have shown so far. Each
+// exported method with a context is a reader. It reads its fact once, however many resources ask.
+type Facts struct {
+	// kafka is nil while the cluster's address is unknown. No reader is called then.
+	kafka    *kafkaapi.Client
+	settings Settings
+
+	changes plannedChanges
+	limits  plannedLimits
+
+	self         lazy.Cell[risk.Self]
+	BrokerLayers lazy.Map[int32, BrokerLayers]
+	offsetReader lazy.Cell[*kafkaapi.OffsetReader]
+	sizes        lazy.Cell[partitionSizes]
+	groupIndex   lazy.Cell[groupIndex]
+	writeReader  lazy.Cell[*kafkaapi.WriteReader]
+	writes       knownWrites
+	traffic      lazy.Cell[risk.Traffic]
+}
+
+// Settings has what the checks need to know about the provider.
+type Settings struct {
+	// Offline says in one sentence why the cluster's address is unknown.
+	Offline string
+	// Protected is the provider's protected_principals. It has an empty one if a part is unknown.
+	Protected []string
+	// IsDiscarded reports whether Terraform has discarded a request to plan a resource, and repeats it.
+	IsDiscarded func(request string) bool
+}
+
+// NewFacts returns facts that have read nothing yet. kafka is nil while the cluster's address is unknown.
+func NewFacts(kafka *kafkaapi.Client, settings Settings) *Facts {
+	return &Facts{kafka: kafka, settings: settings}
+}
