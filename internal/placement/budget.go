@@ -52,7 +52,7 @@ func (l *layout) isMoreEven(other *layout) bool {
 // Repairs come first, the largest first. The changes that make the bytes more even follow, then all
 // others. Their order mixes sizes and topics, so that each portion is a sample of the whole.
 func (r *rebalancer) withinBudget(current, goal Assignment, repairs []repair) Assignment {
-	b := budget{r: r, current: current, goal: goal, a: slices.Clone(current), left: r.options.MaxBytes}
+	b := budget{facts: r, current: current, goal: goal, lists: slices.Clone(current), left: r.options.MaxBytes}
 	b.bytes = r.newGauge(r.open, r.bytesOf(current), 0)
 	for _, fix := range repairs {
 		b.spend(fix.partition)
@@ -60,7 +60,7 @@ func (r *rebalancer) withinBudget(current, goal Assignment, repairs []repair) As
 
 	var changes []int
 	for p := range current {
-		if copies(b.a[p], goal[p]) > 0 {
+		if copies(b.lists[p], goal[p]) > 0 {
 			changes = append(changes, p)
 		}
 	}
@@ -74,51 +74,51 @@ func (r *rebalancer) withinBudget(current, goal Assignment, repairs []repair) As
 	for _, p := range changes {
 		b.spend(p)
 	}
-	return b.a
+	return b.lists
 }
 
 // budget changes an assignment towards a goal while bytes are left.
 type budget struct {
-	r                *rebalancer
-	current, goal, a Assignment
-	bytes            gauge
-	left             int64
+	facts                *rebalancer
+	current, goal, lists Assignment
+	bytes                gauge
+	left                 int64
 }
 
 // spend gives the partition its goal if the remaining bytes allow it. A partition that needs more
 // than the whole budget gets as many of its new replicas as fit.
 func (b *budget) spend(p int) {
-	size, wanted := b.r.bytes(p), copies(b.a[p], b.goal[p])
+	size, wanted := b.facts.bytes(p), copies(b.lists[p], b.goal[p])
 	possible := wanted
 	if size > 0 {
 		possible = min(wanted, b.left/size)
 	}
-	if possible == 0 || possible < wanted && wanted <= b.r.options.MaxBytes/size {
+	if possible == 0 || possible < wanted && wanted <= b.facts.options.MaxBytes/size {
 		return
 	}
 
-	next := b.a[p]
+	next := b.lists[p]
 	for range possible {
-		next = b.r.replaceOne(p, next, b.goal[p])
+		next = b.facts.replaceOne(p, next, b.goal[p])
 	}
-	if b.r.cordoned.hasAny(next) || !b.r.isSafe(p, b.current[p], next) {
+	if b.facts.cordoned.hasAny(next) || !b.facts.isSafe(p, b.current[p], next) {
 		return
 	}
 
 	for i := range next {
-		b.bytes.load[b.a[p][i]] -= size
+		b.bytes.load[b.lists[p][i]] -= size
 		b.bytes.load[next[i]] += size
 	}
-	b.a[p], b.left = next, b.left-possible*size
+	b.lists[p], b.left = next, b.left-possible*size
 }
 
 // evensBytes reports whether the goal of the partition makes the bytes more even.
 func (b *budget) evensBytes(p int) bool {
-	half, gain := b.r.bytes(p)/2, 0.0
-	for _, from := range Added(b.goal[p], b.a[p]) {
+	half, gain := b.facts.bytes(p)/2, 0.0
+	for _, from := range Added(b.goal[p], b.lists[p]) {
 		gain += b.bytes.offset(int(from), -half)
 	}
-	for _, to := range Added(b.a[p], b.goal[p]) {
+	for _, to := range Added(b.lists[p], b.goal[p]) {
 		gain -= b.bytes.offset(int(to), half)
 	}
 	return gain > 0

@@ -10,7 +10,7 @@ import (
 // withEvenBytes returns a layout whose bytes are within the aim of their targets, as far as possible.
 // It returns l itself if that is within the tolerance, or if no other layout is much better.
 func (l *layout) withEvenBytes(aim float64) *layout {
-	for !l.r.tolerates(l.bytes.load) {
+	for !l.facts.tolerates(l.bytes.load) {
 		next := l.levelled(aim)
 		if !next.bytes.isWorthAChange(l.bytes) {
 			break
@@ -38,7 +38,7 @@ func (l *layout) levelled(aim float64) *layout {
 			break
 		}
 
-		m.layout, m.aim, m.exchangeRatio, m.anyOvershoot = best.clone(), l.r.looseAim(), anyExchange, true
+		m.layout, m.aim, m.exchangeRatio, m.anyOvershoot = best.clone(), l.facts.looseAim(), anyExchange, true
 		m.run()
 		if len(m.bytes.outliers()) < outliers || m.bytes.deviation() < best.bytes.deviation()-defaultTolerance {
 			best = m.layout
@@ -50,7 +50,7 @@ func (l *layout) levelled(aim float64) *layout {
 // spreadTopics levels the bytes with moves that also make a topic more even, the largest partitions
 // first. A new broker thus gets its share of each topic, and no more.
 func (l *layout) spreadTopics(aim float64) {
-	n := len(l.r.ids)
+	n := len(l.facts.ids)
 	untried := slices.Repeat([]int32{math.MaxInt32}, n*n) // for each pair, the partitions below this one
 
 	l.bytes.level(aim, func(from, to int) bool {
@@ -58,11 +58,11 @@ func (l *layout) spreadTopics(aim float64) {
 			return false
 		}
 
-		candidates := l.r.between(l.movable[from], 0, l.affordable(from, to, aim))
+		candidates := l.facts.between(l.movable[from], 0, l.affordable(from, to, aim))
 		end, _ := slices.BinarySearch(candidates, untried[from*n+to])
 		for _, p := range slices.Backward(candidates[:end]) {
 			untried[from*n+to] = p
-			if l.spreads(l.r.topicOf[p], from, to) && l.r.canMove(l.a[p], from, to) {
+			if l.spreads(l.facts.topicOf[p], from, to) && l.facts.canMove(l.lists[p], from, to) {
 				l.move(int(p), from, to)
 				return true
 			}
@@ -79,7 +79,7 @@ func (l *layout) affordable(from, to int, aim float64) float64 {
 		return 0
 	}
 
-	small := float64(l.r.sizes[partitions[len(partitions)/4]])
+	small := float64(l.facts.sizes[partitions[len(partitions)/4]])
 	room := -l.bytes.surplus(to) - small*max(-l.replicas.surplus(to)-1, 0)
 	return min(l.bytes.needed(from, to, aim), max(room, small))
 }
@@ -88,18 +88,18 @@ func (l *layout) affordable(from, to int, aim float64) float64 {
 // few replicas are left for later: their moves can even out the numbers of replicas.
 func (l *layout) spreads(topic, from, to int) bool {
 	total := l.topicTotals[topic]
-	if total <= int64(len(l.r.open.brokers)) {
+	if total <= int64(len(l.facts.open.brokers)) {
 		return false
 	}
 
-	surplus := float64(l.counts.of(from, topic)) - l.r.open.of(from, total)
-	deficit := l.r.open.of(to, total) - float64(l.counts.of(to, topic))
+	surplus := float64(l.counts.of(from, topic)) - l.facts.open.of(from, total)
+	deficit := l.facts.open.of(to, total) - float64(l.counts.of(to, topic))
 	return surplus > 0 && deficit > 0 && max(surplus, deficit) >= 1
 }
 
 // keepsCounts reports whether a move leaves the numbers of replicas of two brokers near their shares.
 func (l *layout) keepsCounts(from, to int) bool {
-	return l.replicas.staysWithin(from, to, 1, l.r.precision())
+	return l.replicas.staysWithin(from, to, 1, l.facts.precision())
 }
 
 // An exchange copies both replicas and gains only their difference. With a large one that is twice
@@ -136,13 +136,13 @@ func (m byteMover) moveOne(from, to int) bool {
 
 	moves := max(math.Floor(m.replicas.levelling(from, to)), 1)
 	ideal := min(m.bytes.needed(from, to, m.aim), m.bytes.levelling(from, to)/moves)
-	fitting := m.r.between(m.movable[from], 0, m.most(from, to))
-	candidates := m.r.nearest(fitting, ideal)
+	fitting := m.facts.between(m.movable[from], 0, m.most(from, to))
+	candidates := m.facts.nearest(fitting, ideal)
 	if m.slack == noSlack { // A perfect spread is not worth a detour, a size that fits badly, or a long search.
 		if !m.bytes.areOpposite(from, to) {
 			return false
 		}
-		candidates = m.r.someNearest(m.r.between(fitting, ideal/2, ideal*2), ideal)
+		candidates = m.facts.someNearest(m.facts.between(fitting, ideal/2, ideal*2), ideal)
 	}
 
 	for p := range candidates {
@@ -160,7 +160,7 @@ func (m byteMover) exchangeTwo(from, to int) bool {
 		return false
 	}
 
-	large, small, ok := m.r.find(exchange{
+	large, small, ok := m.facts.find(exchange{
 		larges:     m.movable[from],
 		smalls:     m.movable[to],
 		ideal:      m.bytes.needed(from, to, m.aim),
@@ -168,8 +168,8 @@ func (m byteMover) exchangeTwo(from, to int) bool {
 		ratio:      m.exchangeRatio,
 		allowSmall: func(small int) bool { return m.allows(small, to, from, m.slack) },
 		allowLarge: func(large, small int) bool {
-			if m.r.topicOf[large] == m.r.topicOf[small] {
-				return m.r.canMove(m.a[large], from, to)
+			if m.facts.topicOf[large] == m.facts.topicOf[small] {
+				return m.facts.canMove(m.lists[large], from, to)
 			}
 			return m.allows(large, from, to, m.slack)
 		},
@@ -188,7 +188,7 @@ func (m byteMover) most(from, to int) float64 {
 	room := (m.bytes.offset(from, 0) - m.bytes.offset(to, 0)) * m.bytes.target[to]
 	overshoot := 0.95 * min(2*levelling, room)
 	if !m.anyOvershoot {
-		overshoot = min(overshoot, m.r.precision()*min(m.bytes.target[from], m.bytes.target[to]))
+		overshoot = min(overshoot, m.facts.precision()*min(m.bytes.target[from], m.bytes.target[to]))
 	}
 	return max(levelling, overshoot)
 }

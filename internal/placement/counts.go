@@ -10,13 +10,13 @@ func (l *layout) withEvenCounts(copied int64) *layout {
 	const percentForReplicas = 3
 
 	l = l.clone()
-	aim := l.r.precision() / 2
+	aim := l.facts.precision() / 2
 	l.evenReplicas(aim, copied/100*percentForReplicas)
 
-	if leaders := l.bestLeaders(); leaders.totals.deviation() > aim && !l.r.hasBrokerDown() {
+	if leaders := l.bestLeaders(); leaders.totals.deviation() > aim && !l.facts.hasBrokerDown() {
 		leaderMover{slack: usualSlack}.moveAll(l, leaders)
 	}
-	return l.withEvenBytes(l.r.fineAim())
+	return l.withEvenBytes(l.facts.fineAim())
 }
 
 // evenReplicas moves the smallest replicas in place, until the counts are within the aim or the
@@ -27,12 +27,12 @@ func (l *layout) evenReplicas(aim float64, allowance int64) {
 			return false
 		}
 
-		cheap := l.r.someNearest(l.r.between(l.movable[from], -1, float64(allowance)), -1)
-		canMove := func(p int) bool { return l.keepsBytes(p, from, to) && l.r.canMove(l.a[p], from, to) }
+		cheap := l.facts.someNearest(l.facts.between(l.movable[from], -1, float64(allowance)), -1)
+		canMove := func(p int) bool { return l.keepsBytes(p, from, to) && l.facts.canMove(l.lists[p], from, to) }
 		p, ok := l.smallest(cheap, to, usualSlack, canMove)
 		if ok {
 			l.move(p, from, to)
-			allowance -= l.r.bytes(p)
+			allowance -= l.facts.bytes(p)
 		}
 		return ok
 	})
@@ -42,11 +42,11 @@ func (l *layout) evenReplicas(aim float64, allowance int64) {
 // twice the size if that keeps the broker within its share of the topic.
 func (l *layout) smallest(partitions iter.Seq[int], to, slack int, can func(p int) bool) (best int, ok bool) {
 	for p := range partitions {
-		if ok && l.r.sizes[p] > 2*l.r.sizes[best] {
+		if ok && l.facts.sizes[p] > 2*l.facts.sizes[best] {
 			break
 		}
 
-		switch above := l.aboveShare(to, l.r.topicOf[p]); {
+		switch above := l.aboveShare(to, l.facts.topicOf[p]); {
 		case above < noSlack && can(p):
 			return p, true
 		case !ok && above < slack && can(p):
@@ -58,5 +58,5 @@ func (l *layout) smallest(partitions iter.Seq[int], to, slack int, can func(p in
 
 // keepsBytes reports whether a move leaves the bytes of two brokers almost as even as a balance does.
 func (l *layout) keepsBytes(p, from, to int) bool {
-	return l.bytes.staysWithin(from, to, l.r.bytes(p), 1.5*l.r.fineAim())
+	return l.bytes.staysWithin(from, to, l.facts.bytes(p), 1.5*l.facts.fineAim())
 }

@@ -13,7 +13,7 @@ const almostFull = 0.9
 
 // explain returns the goals that a result misses, and why.
 func (r *rebalancer) explain(current Assignment, result outcome) []Shortfall {
-	e := explainer{r: r, outcome: result, bytes: r.newGauge(r.open, r.bytesOf(result.next), 0)}
+	e := explainer{facts: r, outcome: result, bytes: r.newGauge(r.open, r.bytesOf(result.next), 0)}
 	switch {
 	case sameBrokers(result.next, result.goal):
 	case sameBrokers(current, result.next):
@@ -32,7 +32,7 @@ func (r *rebalancer) explain(current Assignment, result outcome) []Shortfall {
 }
 
 type explainer struct {
-	r *rebalancer
+	facts *rebalancer
 	outcome
 	bytes gauge
 	// budget is the reason if the result falls short of the goal, and noReason otherwise.
@@ -43,8 +43,8 @@ func (e explainer) notEmptied() Shortfall {
 	s := Shortfall{Kind: NotEmptied}
 	for p, replicas := range e.next {
 		for _, b := range replicas {
-			if !e.r.keeps[b] {
-				s.Brokers, s.Reasons = append(s.Brokers, e.r.ids[b]), append(s.Reasons, cmp.Or(e.blocked[p], e.budget))
+			if !e.facts.keeps[b] {
+				s.Brokers, s.Reasons = append(s.Brokers, e.facts.ids[b]), append(s.Reasons, cmp.Or(e.blocked[p], e.budget))
 			}
 		}
 	}
@@ -54,10 +54,10 @@ func (e explainer) notEmptied() Shortfall {
 func (e explainer) notDemoted() Shortfall {
 	s := Shortfall{Kind: NotDemoted}
 	for p, replicas := range e.next {
-		isHealthy := func(b int32) bool { return !e.r.isUnhealthy(p, b) }
-		if first := replicas[0]; e.r.demoted[first] && slices.ContainsFunc(replicas[1:], isHealthy) {
-			reason := cmp.Or(e.r.frozenBy(p, replicas), ByDemotion)
-			s.Brokers, s.Reasons = append(s.Brokers, e.r.ids[first]), append(s.Reasons, reason)
+		isHealthy := func(b int32) bool { return !e.facts.isUnhealthy(p, b) }
+		if first := replicas[0]; e.facts.demoted[first] && slices.ContainsFunc(replicas[1:], isHealthy) {
+			reason := cmp.Or(e.facts.frozenBy(p, replicas), ByDemotion)
+			s.Brokers, s.Reasons = append(s.Brokers, e.facts.ids[first]), append(s.Reasons, reason)
 		}
 	}
 	return s
@@ -65,21 +65,21 @@ func (e explainer) notDemoted() Shortfall {
 
 func (e explainer) almostFull() Shortfall {
 	s := Shortfall{Kind: AlmostFull}
-	for b := range e.r.keeps.members() {
-		limit := almostFull * float64(e.r.options.Capacity[e.r.ids[b]])
+	for b := range e.facts.keeps.members() {
+		limit := almostFull * float64(e.facts.options.Capacity[e.facts.ids[b]])
 		if limit <= 0 || float64(e.bytes.load[b]) <= limit {
 			continue
 		}
 
-		s.Brokers = append(s.Brokers, e.r.ids[b])
+		s.Brokers = append(s.Brokers, e.facts.ids[b])
 		switch {
-		case e.r.cordoned[b]:
+		case e.facts.cordoned[b]:
 			s.Reasons = append(s.Reasons, ByCordon)
-		case e.r.offline[b]:
+		case e.facts.offline[b]:
 			s.Reasons = append(s.Reasons, ByHealth)
 		case e.bytes.target[b] > limit:
 			s.Reasons = append(s.Reasons, ByTotalSize)
-		case e.r.tolerates(e.bytes.load):
+		case e.facts.tolerates(e.bytes.load):
 			s.Reasons = append(s.Reasons, ByTolerance)
 		default:
 			s.Reasons = append(s.Reasons, e.byteReasons()...)
@@ -89,14 +89,14 @@ func (e explainer) almostFull() Shortfall {
 }
 
 func (e explainer) unevenBytes() Shortfall {
-	if e.r.tolerates(e.bytes.load) {
+	if e.facts.tolerates(e.bytes.load) {
 		return Shortfall{}
 	}
 	return Shortfall{Kind: UnevenBytes, Brokers: e.outliers(e.bytes), Reasons: e.byteReasons()}
 }
 
 func (e explainer) unevenLeaders() Shortfall {
-	r := e.r
+	r := e.facts
 	l := r.newLeadership(e.next, r.leadingShares(), nil)
 	if l.isTolerable() {
 		return Shortfall{}
@@ -108,9 +108,9 @@ func (e explainer) unevenLeaders() Shortfall {
 		return s
 	}
 
-	// If the replicas allow even leaders, only something that passes can be in the way.
+	// If the replicas allow even leaders, the cause is temporary, such as a demotion or a restart.
 	if r.hasBrokerDown() || r.tolerates(r.newLayout(e.next).bestLeaders().totals.load) {
-		s.Reasons = e.passingReasons()
+		s.Reasons = e.temporaryReasons()
 	}
 	if len(s.Reasons) == 0 {
 		s.Reasons = e.mainReasons(l.totals, func(p int) ([]int32, int64) { return e.next[p][:1], 1 })
@@ -118,16 +118,16 @@ func (e explainer) unevenLeaders() Shortfall {
 	return s
 }
 
-// passingReasons returns those of the temporary states that the cluster is in.
-func (e explainer) passingReasons() (reasons []Reason) {
-	if e.r.demoted.size() > 0 {
+// temporaryReasons returns a reason for each temporary state that the cluster is in.
+func (e explainer) temporaryReasons() (reasons []Reason) {
+	if e.facts.demoted.size() > 0 {
 		reasons = append(reasons, ByDemotion)
 	}
-	if e.r.hasBrokerDown() {
+	if e.facts.hasBrokerDown() {
 		reasons = append(reasons, ByHealth)
 	}
 	for p, replicas := range e.next {
-		if pinned := e.r.pinnedBy(p, replicas); pinned == ByHealth || pinned == ByMoving {
+		if pinned := e.facts.pinnedBy(p, replicas); pinned == ByHealth || pinned == ByMoving {
 			reasons = append(reasons, pinned)
 		}
 	}
@@ -136,7 +136,7 @@ func (e explainer) passingReasons() (reasons []Reason) {
 
 func (e explainer) outliers(g gauge) (ids []int32) {
 	for _, b := range g.outliers() {
-		ids = append(ids, e.r.ids[b])
+		ids = append(ids, e.facts.ids[b])
 	}
 	return ids
 }
@@ -145,7 +145,7 @@ func (e explainer) byteReasons() []Reason {
 	if e.budget != noReason {
 		return []Reason{e.budget}
 	}
-	return e.mainReasons(e.bytes, func(p int) ([]int32, int64) { return e.next[p], e.r.bytes(p) })
+	return e.mainReasons(e.bytes, func(p int) ([]int32, int64) { return e.next[p], e.facts.bytes(p) })
 }
 
 // mainReasons asks of each replica that could make the loads more even why it does not move. It returns
@@ -182,10 +182,10 @@ func (e explainer) mainReasons(g gauge, loadOf func(p int) (brokers []int32, loa
 // obstacle returns why a replica moves to none of the receivers.
 func (e explainer) obstacle(p, from int, receivers []int) Reason {
 	replicas := e.next[p]
-	switch pinned := e.r.pinnedBy(p, replicas); {
+	switch pinned := e.facts.pinnedBy(p, replicas); {
 	case pinned != noReason:
 		return pinned
-	case slices.ContainsFunc(receivers, func(to int) bool { return e.r.canMove(replicas, from, to) }):
+	case slices.ContainsFunc(receivers, func(to int) bool { return e.facts.canMove(replicas, from, to) }):
 		return ByLargePartitions
 	case slices.ContainsFunc(receivers, func(to int) bool { return !slices.Contains(replicas, int32(to)) }):
 		return ByRacks

@@ -12,8 +12,8 @@ import (
 // layout is an assignment whose replicas move, with the loads of the brokers. The order of a list
 // means nothing here, unless the list is frozen.
 type layout struct {
-	r               *rebalancer
-	a               Assignment
+	facts           *rebalancer
+	lists           Assignment
 	bytes, replicas gauge
 	counts          topicCounts // the replicas of each topic on each broker
 	topicTotals     []int64     // the replicas of each topic that the open brokers share
@@ -24,8 +24,8 @@ type layout struct {
 // the targets.
 func (r *rebalancer) newLayout(a Assignment) *layout {
 	l := &layout{
-		r:           r,
-		a:           a.Clone(),
+		facts:       r,
+		lists:       a.Clone(),
 		counts:      r.newTopicCounts(),
 		topicTotals: make([]int64, len(r.names)),
 		movable:     make([]bySize, len(r.ids)),
@@ -57,7 +57,7 @@ func (r *rebalancer) newLayout(a Assignment) *layout {
 
 func (l *layout) clone() *layout {
 	c := *l
-	c.a, c.bytes, c.replicas, c.counts = l.a.Clone(), l.bytes.clone(), l.replicas.clone(), l.counts.clone()
+	c.lists, c.bytes, c.replicas, c.counts = l.lists.Clone(), l.bytes.clone(), l.replicas.clone(), l.counts.clone()
 	c.movable = make([]bySize, len(l.movable))
 	for b, partitions := range l.movable {
 		c.movable[b] = slices.Clone(partitions)
@@ -67,14 +67,14 @@ func (l *layout) clone() *layout {
 
 // count adds n replicas of a partition to the loads of a broker.
 func (l *layout) count(p, broker int, n int32) {
-	l.bytes.load[broker] += int64(n) * l.r.bytes(p)
+	l.bytes.load[broker] += int64(n) * l.facts.bytes(p)
 	l.replicas.load[broker] += int64(n)
-	l.counts.add(broker, l.r.topicOf[p], n)
+	l.counts.add(broker, l.facts.topicOf[p], n)
 }
 
 // move moves a replica of a movable partition.
 func (l *layout) move(p, from, to int) {
-	l.a[p][slices.Index(l.a[p], int32(from))] = int32(to)
+	l.lists[p][slices.Index(l.lists[p], int32(from))] = int32(to)
 	l.count(p, from, -1)
 	l.count(p, to, 1)
 	l.movable[from].remove(p)
@@ -83,12 +83,12 @@ func (l *layout) move(p, from, to int) {
 
 // aboveShare returns by how many replicas a broker exceeds its share of a topic, rounded up.
 func (l *layout) aboveShare(broker, topic int) int {
-	return l.counts.of(broker, topic) - l.r.open.roundedUp(broker, l.topicTotals[topic])
+	return l.counts.of(broker, topic) - l.facts.open.roundedUp(broker, l.topicTotals[topic])
 }
 
 // allows reports whether the racks and the limit of the topic allow a replica to move.
 func (l *layout) allows(p, from, to, slack int) bool {
-	return l.r.canMove(l.a[p], from, to) && l.aboveShare(to, l.r.topicOf[p]) < slack
+	return l.facts.canMove(l.lists[p], from, to) && l.aboveShare(to, l.facts.topicOf[p]) < slack
 }
 
 // The slack is the number of replicas of a topic that a move may put on a broker above its share,

@@ -11,11 +11,11 @@ import (
 // the bytes allow. It returns l itself if no replica has to move for that. Most clusters need moves
 // only for partitions with one replica, or for empty ones.
 func (l *layout) withRoomForLeaders() *layout {
-	if l.r.hasBrokerDown() {
+	if l.facts.hasBrokerDown() {
 		return l // The broker will lead its share again when it is back.
 	}
 
-	for !l.r.tolerates(l.r.leadersOf(l.a)) {
+	for !l.facts.tolerates(l.facts.leadersOf(l.lists)) {
 		next := l.afterLeaderMoves()
 		if next == nil {
 			break
@@ -28,7 +28,7 @@ func (l *layout) withRoomForLeaders() *layout {
 // afterLeaderMoves returns a layout with clearly better leaders and bytes that are as even, or nil.
 func (l *layout) afterLeaderMoves() *layout {
 	before := l.bestLeaders().totals
-	if l.r.tolerates(before.load) {
+	if l.facts.tolerates(before.load) {
 		return nil
 	}
 
@@ -48,8 +48,8 @@ func (l *layout) afterLeaderMoves() *layout {
 }
 
 func (l *layout) hasBytesAsEven(before *layout) bool {
-	if l.r.tolerates(before.bytes.load) {
-		return l.r.tolerates(l.bytes.load)
+	if l.facts.tolerates(before.bytes.load) {
+		return l.facts.tolerates(l.bytes.load)
 	}
 	return len(l.bytes.outliers()) <= len(before.bytes.outliers()) && l.bytes.deviation() <= before.bytes.deviation()+minGap
 }
@@ -57,7 +57,7 @@ func (l *layout) hasBytesAsEven(before *layout) bool {
 // bestLeaders returns the most even leaders that the replicas allow. The result does not depend on the
 // present order of the lists, on demotions, or on replicas that are unhealthy for a while.
 func (l *layout) bestLeaders() *leadership {
-	r, a := l.r, l.a.Clone()
+	r, a := l.facts, l.lists.Clone()
 	isFree := make([]bool, len(a))
 	leaders := make([]float64, len(r.ids))
 	for p, replicas := range a {
@@ -88,7 +88,7 @@ func (m leaderMover) run(l *layout) *layout {
 	// A correction of the bytes can take leaders away again, but fewer each time.
 	const rounds = 4
 
-	r, aim := l.r, min(max(l.bytes.deviation(), l.r.fineAim()), l.r.looseAim())
+	r, aim := l.facts, min(max(l.bytes.deviation(), l.facts.fineAim()), l.facts.looseAim())
 	l = l.clone()
 	for range rounds {
 		leaders := l.bestLeaders()
@@ -103,12 +103,12 @@ func (m leaderMover) run(l *layout) *layout {
 // moveAll moves replicas in place, and reports whether it has moved one.
 func (m leaderMover) moveAll(l *layout, leaders *leadership) (moved bool) {
 	totals, led := leaders.totals, leaders.ledBySize()
-	totals.level(l.r.precision()/4, func(from, to int) bool {
+	totals.level(l.facts.precision()/4, func(from, to int) bool {
 		if leaders.price(from, 0)-leaders.price(to, 1) <= anyGain {
 			return false
 		}
 
-		p, ok := l.smallest(l.r.nearest(led[from], -1), to, m.slack, func(p int) bool { return m.source(l, p, to) >= 0 })
+		p, ok := l.smallest(l.facts.nearest(led[from], -1), to, m.slack, func(p int) bool { return m.source(l, p, to) >= 0 })
 		if ok {
 			l.move(p, m.source(l, p, to), to)
 			led[from].remove(p)
@@ -123,14 +123,14 @@ func (m leaderMover) moveAll(l *layout, leaders *leadership) (moved bool) {
 
 // source returns the broker that should give its replica of a partition to another broker, or -1 if none can.
 func (m leaderMover) source(l *layout, p, to int) int {
-	r, best := l.r, -1
-	if r.pinnedBy(p, l.a[p]) != noReason {
+	r, best := l.facts, -1
+	if r.pinnedBy(p, l.lists[p]) != noReason {
 		return best
 	}
 
-	for _, replica := range l.a[p] {
+	for _, replica := range l.lists[p] {
 		b := int(replica)
-		if !r.accepts[b] || !r.canMove(l.a[p], b, to) || !m.anyBytes && !l.keepsBytes(p, b, to) {
+		if !r.accepts[b] || !r.canMove(l.lists[p], b, to) || !m.anyBytes && !l.keepsBytes(p, b, to) {
 			continue
 		}
 		if best < 0 || cmp.Or(cmp.Compare(l.replicas.offset(b, 0), l.replicas.offset(best, 0)), best-b) > 0 {

@@ -24,7 +24,7 @@ func (r *rebalancer) choosePreferredLeaders(current, next Assignment) Assignment
 		}
 		l = evened
 	}
-	return l.a
+	return l.lists
 }
 
 // leadingShares returns the shares of the brokers that should lead.
@@ -75,14 +75,14 @@ func (r *rebalancer) unfitness(p int, broker int32) int {
 
 // isTolerable reports whether the totals are within the tolerance.
 func (l *leadership) isTolerable() bool {
-	return l.totals.isEven() || l.r.newGauge(l.r.all, l.totals.load, 0).isEven()
+	return l.totals.isEven() || l.facts.newGauge(l.facts.all, l.totals.load, 0).isEven()
 }
 
 // isLopsided reports whether the bytes that brokers lead are far outside the tolerance. They vary
 // much more than counts, so a smaller difference is no reason to change a cluster.
 func (l *leadership) isLopsided() bool {
 	const margin = 0.4
-	return l.ledBytes().deviation() > l.r.options.Tolerance+margin
+	return l.ledBytes().deviation() > l.facts.options.Tolerance+margin
 }
 
 // isBetter reports whether the leaders are worth a change. The tolerance of the totals comes first,
@@ -96,7 +96,7 @@ func (l *leadership) isBetter(before *leadership) bool {
 	case !l.isTolerable():
 		return l.totals.isWorthAChange(before.totals)
 	}
-	return before.isLopsided() && l.ledBytes().deviation() <= max(l.r.options.Tolerance, defaultTolerance)
+	return before.isLopsided() && l.ledBytes().deviation() <= max(l.facts.options.Tolerance, defaultTolerance)
 }
 
 // evened returns a copy with each topic within its limit, even totals, and even bytes that brokers lead.
@@ -108,7 +108,7 @@ func (l *leadership) evened() *leadership {
 	l.evenTotals(usualSlack, anyGain)
 
 	if !l.isTolerable() && l.canReachTolerance() {
-		for slack := usualSlack + 1; !l.isTolerable() && slack <= 2*len(l.a); slack += (slack + 1) / 2 {
+		for slack := usualSlack + 1; !l.isTolerable() && slack <= 2*len(l.lists); slack += (slack + 1) / 2 {
 			l.evenTotals(slack, toleranceGain)
 		}
 	}
@@ -126,11 +126,11 @@ func (l *leadership) canReachTolerance() bool {
 
 // ledBytes returns the size of the partitions that each broker leads.
 func (l *leadership) ledBytes() gauge {
-	bytes := make([]int64, len(l.r.ids))
-	for p := range l.a {
-		bytes[l.leader(p)] += l.r.bytes(p)
+	bytes := make([]int64, len(l.facts.ids))
+	for p := range l.lists {
+		bytes[l.leader(p)] += l.facts.bytes(p)
 	}
-	return l.r.newGauge(l.shares, bytes, 0)
+	return l.facts.newGauge(l.shares, bytes, 0)
 }
 
 // evenLedBytes exchanges the leadership of large partitions for that of small ones, so that the totals stay.
@@ -139,18 +139,18 @@ func (l *leadership) evenLedBytes() {
 
 	bytes, led := l.ledBytes(), l.ledBySize()
 	allows := func(p, from, to, slack int) bool {
-		return slices.Contains(l.a[p], int32(to)) && l.canLead(p, int32(to)) && l.hasRoom(p, from, to, slack)
+		return slices.Contains(l.lists[p], int32(to)) && l.canLead(p, int32(to)) && l.hasRoom(p, from, to, slack)
 	}
 	handOver := func(p, from, to int) {
 		l.handOver(p, to)
-		bytes.load[from] -= l.r.bytes(p)
-		bytes.load[to] += l.r.bytes(p)
+		bytes.load[from] -= l.facts.bytes(p)
+		bytes.load[to] += l.facts.bytes(p)
 		led[from].remove(p)
 		led[to].insert(p)
 	}
 
 	bytes.level(aim, func(from, to int) bool {
-		large, small, ok := l.r.find(exchange{
+		large, small, ok := l.facts.find(exchange{
 			larges:     led[from],
 			smalls:     led[to],
 			ideal:      bytes.needed(from, to, aim),

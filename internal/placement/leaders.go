@@ -10,8 +10,8 @@ import (
 // leadership hands the preferred leadership of partitions to their other replicas, which copies no
 // data. The new and the old leader swap places in the list.
 type leadership struct {
-	r      *rebalancer
-	a      Assignment
+	facts  *rebalancer
+	lists  Assignment
 	shares shares
 	// mayLead reports whether a broker with a share may take over a partition.
 	mayLead func(p int, broker int32) bool
@@ -27,8 +27,8 @@ type leadership struct {
 // newLeadership returns the leadership of a copy of the assignment.
 func (r *rebalancer) newLeadership(a Assignment, s shares, mayLead func(p int, broker int32) bool) *leadership {
 	l := &leadership{
-		r:          r,
-		a:          a.Clone(),
+		facts:      r,
+		lists:      a.Clone(),
 		shares:     s,
 		mayLead:    mayLead,
 		partitions: r.partitionsByTopic(),
@@ -43,11 +43,11 @@ func (r *rebalancer) newLeadership(a Assignment, s shares, mayLead func(p int, b
 
 func (l *leadership) clone() *leadership {
 	c := *l
-	c.a, c.totals, c.counts, c.led = l.a.Clone(), l.totals.clone(), l.counts.clone(), nil
+	c.lists, c.totals, c.counts, c.led = l.lists.Clone(), l.totals.clone(), l.counts.clone(), nil
 	return &c
 }
 
-func (l *leadership) leader(p int) int { return int(l.a[p][0]) }
+func (l *leadership) leader(p int) int { return int(l.lists[p][0]) }
 
 func (l *leadership) canLead(p int, broker int32) bool {
 	return l.shares.has(int(broker)) && l.mayLead(p, broker)
@@ -55,13 +55,13 @@ func (l *leadership) canLead(p int, broker int32) bool {
 
 // handOver makes another replica the leader of a partition.
 func (l *leadership) handOver(p, to int) {
-	from, at := l.leader(p), slices.Index(l.a[p], int32(to))
-	l.a[p][0], l.a[p][at] = l.a[p][at], l.a[p][0]
+	from, at := l.leader(p), slices.Index(l.lists[p], int32(to))
+	l.lists[p][0], l.lists[p][at] = l.lists[p][at], l.lists[p][0]
 
 	l.totals.load[from]--
 	l.totals.load[to]++
-	l.counts.add(from, l.r.topicOf[p], -1)
-	l.counts.add(to, l.r.topicOf[p], 1)
+	l.counts.add(from, l.facts.topicOf[p], -1)
+	l.counts.add(to, l.facts.topicOf[p], 1)
 }
 
 // aboveShare returns by how many leaders a broker exceeds its share of a topic, rounded up.
@@ -71,7 +71,7 @@ func (l *leadership) aboveShare(broker, topic int) int {
 
 // hasRoom reports whether a handover keeps the topic within the slack, or at least makes it no worse.
 func (l *leadership) hasRoom(p, from, to, slack int) bool {
-	topic := l.r.topicOf[p]
+	topic := l.facts.topicOf[p]
 	return l.aboveShare(to, topic) < max(slack, l.aboveShare(from, topic))
 }
 
@@ -183,9 +183,9 @@ func (l *leadership) unload(slack int, gain float64) (changed bool) {
 
 // offer sets the partitions that search may use.
 func (l *leadership) offer(partitions []int) {
-	l.led = make([][]int, len(l.r.ids))
+	l.led = make([][]int, len(l.facts.ids))
 	for _, p := range partitions {
-		if len(l.a[p]) > 1 {
+		if len(l.lists[p]) > 1 {
 			l.led[l.leader(p)] = append(l.led[l.leader(p)], p)
 		}
 	}
@@ -198,7 +198,7 @@ func (l *leadership) search(start, slack int, isGoal func(int) bool) (reached, v
 	for i := 0; i < len(reached) && len(reached) < len(l.shares.brokers); i++ {
 		from := reached[i]
 		for _, p := range l.led[from] {
-			for _, b := range l.a[p][1:] {
+			for _, b := range l.lists[p][1:] {
 				to := int(b)
 				if to == start || via[to] != unreached || !l.canLead(p, b) || !l.hasRoom(p, from, to, slack) {
 					continue
@@ -231,8 +231,8 @@ func (l *leadership) follow(to int, via []int) {
 
 // ledBySize returns the partitions that each broker leads.
 func (l *leadership) ledBySize() []bySize {
-	led := make([]bySize, len(l.r.ids))
-	for p := range l.a {
+	led := make([]bySize, len(l.facts.ids))
+	for p := range l.lists {
 		led[l.leader(p)] = append(led[l.leader(p)], int32(p))
 	}
 	return led

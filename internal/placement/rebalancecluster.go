@@ -109,7 +109,7 @@ func (r *rebalancer) chooseReplicas(current Assignment, repairs []repair) Assign
 		l = l.withEvenBytes(r.looseAim())
 	}
 	if even := l.withEvenBytes(r.fineAim()); even != l {
-		l = even.withEvenCounts(r.bytesToCopy(l.a, even.a))
+		l = even.withEvenCounts(r.bytesToCopy(l.lists, even.lists))
 	}
-	return l.withRoomForLeaders().a
+	return l.withRoomForLeaders().lists
 }

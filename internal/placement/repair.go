@@ -178,15 +178,15 @@ func (r *rebalancer) repaired(a Assignment, repairs []repair) Assignment {
 			}
 		}
 	}
-	return l.a
+	return l.lists
 }
 
 // complete gives a partition the replicas that its list lacks.
 func (l *layout) complete(p int) {
-	for len(l.a[p]) < l.r.list[p].replicas {
+	for len(l.lists[p]) < l.facts.list[p].replicas {
 		best, lowest := -1, placeRank{}
-		for _, b := range l.r.open.brokers {
-			if slices.Contains(l.a[p], int32(b)) {
+		for _, b := range l.facts.open.brokers {
+			if slices.Contains(l.lists[p], int32(b)) {
 				continue
 			}
 			if rank := l.rankOf(p, b); best < 0 || slices.Compare(rank[:], lowest[:]) < 0 {
@@ -194,7 +194,7 @@ func (l *layout) complete(p int) {
 			}
 		}
 
-		l.a[p] = append(l.a[p], int32(best))
+		l.lists[p] = append(l.lists[p], int32(best))
 		l.count(p, best, 1)
 	}
 }
@@ -205,17 +205,17 @@ type placeRank [5]float64
 // rankOf ranks a broker by the replicas of the partition in its rack, then by the limit of the topic,
 // then by the bytes above its target. Among brokers with room, the spread of the topic decides.
 func (l *layout) rankOf(p, broker int) placeRank {
-	topic, size := l.r.topicOf[p], l.r.bytes(p)
+	topic, size := l.facts.topicOf[p], l.facts.bytes(p)
 	overflow := 0.0
 	if size > 0 {
-		overflow = max(l.bytes.offset(broker, size)-l.r.fineAim()/3, 0) // Small replicas should not all go to one broker.
+		overflow = max(l.bytes.offset(broker, size)-l.facts.fineAim()/3, 0) // Small replicas should not all go to one broker.
 	}
 
 	return placeRank{
-		float64(l.r.inRackOf(broker, l.a[p])),
+		float64(l.facts.inRackOf(broker, l.lists[p])),
 		float64(max(l.aboveShare(broker, topic)+1-usualSlack, 0)),
 		overflow,
-		float64(l.counts.of(broker, topic)+1) / l.r.open.weights[broker],
+		float64(l.counts.of(broker, topic)+1) / l.facts.open.weights[broker],
 		l.replicas.offset(broker, 1),
 	}
 }
