@@ -27,7 +27,7 @@ func (r *rebalancer) nextPortion(current, goal Assignment, repairs []repair) Ass
 			return next
 		}
 
-		goal = r.chooseReplicas(later, nil)
+		goal, _ = r.chooseReplicas(later, nil)
 		if later = r.withinBudget(later, goal, nil); sameBrokers(later, goal) {
 			return next
 		}
@@ -54,6 +54,13 @@ func (l *layout) isMoreEven(other *layout) bool {
 func (r *rebalancer) withinBudget(current, goal Assignment, repairs []repair) Assignment {
 	b := budget{facts: r, current: current, goal: goal, lists: slices.Clone(current), left: r.options.MaxBytes}
 	b.bytes = r.newGauge(r.open, r.bytesOf(current), 0)
+
+	// A part of the goal may lack the moves that make room for its copies. Replicas that cannot stay
+	// may go as far above a limit as they do in the goal.
+	if r.bytesToCopy(current, goal) > b.left {
+		b.ceiling, b.forcedCeiling = r.ceilings(b.bytes.load), r.ceilings(r.bytesOf(goal))
+	}
+
 	for _, fix := range repairs {
 		b.spend(fix.partition)
 	}
@@ -83,6 +90,9 @@ type budget struct {
 	current, goal, lists Assignment
 	bytes                gauge
 	left                 int64
+	// ceiling has the most bytes of each broker, and forcedCeiling those for a replica that cannot
+	// stay. Both are nil if the budget is enough for the whole goal.
+	ceiling, forcedCeiling []int64
 }
 
 // spend gives the partition its goal if the remaining bytes allow it. A partition that needs more
@@ -101,7 +111,7 @@ func (b *budget) spend(p int) {
 	for range possible {
 		next = b.facts.replaceOne(p, next, b.goal[p])
 	}
-	if b.facts.cordoned.hasAny(next) || !b.facts.isSafe(p, b.current[p], next) {
+	if b.facts.cordoned.hasAny(next) || !b.facts.isSafe(p, b.current[p], next) || !b.hasRoom(p, next) {
 		return
 	}
 
@@ -110,6 +120,21 @@ func (b *budget) spend(p int) {
 		b.bytes.load[next[i]] += size
 	}
 	b.lists[p], b.left = next, b.left-possible*size
+}
+
+// hasRoom reports whether the new brokers of a list have room for their replicas.
+func (b *budget) hasRoom(p int, next []int32) bool {
+	if b.ceiling == nil {
+		return true
+	}
+
+	ceiling := b.ceiling
+	if len(b.facts.listedOnce(b.lists[p])) < len(next) {
+		ceiling = b.forcedCeiling
+	}
+	return !slices.ContainsFunc(Added(b.lists[p], next), func(to int32) bool {
+		return b.bytes.load[to]+b.facts.bytes(p) > ceiling[to]
+	})
 }
 
 // evensBytes reports whether the goal of the partition makes the bytes more even.

@@ -10,7 +10,7 @@ import (
 // withEvenBytes returns a layout whose bytes are within the aim of their targets, as far as possible.
 // It returns l itself if that is within the tolerance, or if no other layout is much better.
 func (l *layout) withEvenBytes(aim float64) *layout {
-	for !l.facts.tolerates(l.bytes.load) {
+	for !l.hasEvenBytes() {
 		next := l.levelled(aim)
 		if !next.bytes.isWorthAChange(l.bytes) {
 			break
@@ -18,6 +18,12 @@ func (l *layout) withEvenBytes(aim float64) *layout {
 		l = next
 	}
 	return l
+}
+
+// hasEvenBytes reports whether the bytes are within the tolerance of the shares, or of the shares
+// that the room allows.
+func (l *layout) hasEvenBytes() bool {
+	return len(l.facts.byteOutliers(l.bytes)) == 0 || l.facts.toleratesBytes(l.bytes.load)
 }
 
 // levelled returns a copy with more even bytes. It makes the moves with the best side effects first,
@@ -54,7 +60,7 @@ func (l *layout) spreadTopics(aim float64) {
 	untried := slices.Repeat([]int32{math.MaxInt32}, n*n) // for each pair, the partitions below this one
 
 	l.bytes.level(aim, func(from, to int) bool {
-		if !l.bytes.areOpposite(from, to) || !l.keepsCounts(from, to) {
+		if l.room(to) == 0 || !l.bytes.areOpposite(from, to) || !l.keepsCounts(from, to) {
 			return false
 		}
 
@@ -62,7 +68,7 @@ func (l *layout) spreadTopics(aim float64) {
 		end, _ := slices.BinarySearch(candidates, untried[from*n+to])
 		for _, p := range slices.Backward(candidates[:end]) {
 			untried[from*n+to] = p
-			if l.spreads(l.facts.topicOf[p], from, to) && l.facts.canMove(l.lists[p], from, to) {
+			if l.spreads(l.facts.topicOf[p], from, to) && l.canMove(int(p), from, to) {
 				l.move(int(p), from, to)
 				return true
 			}
@@ -88,12 +94,12 @@ func (l *layout) affordable(from, to int, aim float64) float64 {
 // few replicas are left for later: their moves can even out the numbers of replicas.
 func (l *layout) spreads(topic, from, to int) bool {
 	total := l.topicTotals[topic]
-	if total <= int64(len(l.facts.open.brokers)) {
+	if total <= int64(len(l.shares.brokers)) {
 		return false
 	}
 
-	surplus := float64(l.counts.of(from, topic)) - l.facts.open.of(from, total)
-	deficit := l.facts.open.of(to, total) - float64(l.counts.of(to, topic))
+	surplus := float64(l.counts.of(from, topic)) - l.shares.of(from, total)
+	deficit := l.shares.of(to, total) - float64(l.counts.of(to, topic))
 	return surplus > 0 && deficit > 0 && max(surplus, deficit) >= 1
 }
 
@@ -124,19 +130,21 @@ type byteMover struct {
 }
 
 func (m byteMover) run() {
-	m.bytes.level(m.aim, func(from, to int) bool { return m.moveOne(from, to) || m.exchangeTwo(from, to) })
+	m.bytes.level(m.aim, func(from, to int) bool {
+		return m.room(to) > 0 && (m.moveOne(from, to) || m.exchangeTwo(from, to))
+	})
 }
 
 // moveOne moves one replica. If several have to move to even out the numbers of replicas, it takes
 // one of their average size.
 func (m byteMover) moveOne(from, to int) bool {
-	if !m.anyCounts && !m.keepsCounts(from, to) {
+	if !m.anyCounts && !m.wasFull[from] && !m.keepsCounts(from, to) {
 		return false
 	}
 
 	moves := max(math.Floor(m.replicas.levelling(from, to)), 1)
 	ideal := min(m.bytes.needed(from, to, m.aim), m.bytes.levelling(from, to)/moves)
-	fitting := m.facts.between(m.movable[from], 0, m.most(from, to))
+	fitting := m.facts.between(m.movable[from], 0, min(m.most(from, to), float64(m.room(to))))
 	candidates := m.facts.nearest(fitting, ideal)
 	if m.slack == noSlack { // A perfect spread is not worth a detour, a size that fits badly, or a long search.
 		if !m.bytes.areOpposite(from, to) {
@@ -146,7 +154,7 @@ func (m byteMover) moveOne(from, to int) bool {
 	}
 
 	for p := range candidates {
-		if m.allows(p, from, to, m.slack) {
+		if m.fits(p, to) && m.allows(p, from, to, m.slack) {
 			m.move(p, from, to)
 			return true
 		}
@@ -154,14 +162,16 @@ func (m byteMover) moveOne(from, to int) bool {
 	return false
 }
 
-// exchangeTwo exchanges a large replica for a small one, so that the numbers of replicas stay.
+// exchangeTwo exchanges a large replica for a small one, so that the numbers of replicas stay. The
+// large one makes the room for the small one. A full broker has to wait for that room, so it gets
+// plain moves until only an exchange helps.
 func (m byteMover) exchangeTwo(from, to int) bool {
-	if m.exchangeRatio == 0 {
+	if m.exchangeRatio == 0 || m.wasFull[from] && !m.anyCounts {
 		return false
 	}
 
 	large, small, ok := m.facts.find(exchange{
-		larges:     m.movable[from],
+		larges:     m.facts.between(m.movable[from], 0, float64(m.room(to))),
 		smalls:     m.movable[to],
 		ideal:      m.bytes.needed(from, to, m.aim),
 		most:       m.most(from, to),

@@ -19,16 +19,46 @@ func (l *layout) withEvenCounts(copied int64) *layout {
 	return l.withEvenBytes(l.facts.fineAim())
 }
 
+// spreadsEmptyPartitions reports whether a call has work, to which it can add moves that cost nothing.
+// A demotion does not count, because it must move no replica.
+func (r *rebalancer) spreadsEmptyPartitions(current, next Assignment) bool {
+	if r.options.NegligibleBytes <= 0 || r.options.Scope != Everything || r.hasBrokerDown() {
+		return false
+	}
+	return !sameBrokers(current, next) || r.demoted.size() == 0 && !next.Equal(current)
+}
+
+// withEmptyPartitionsSpread returns the goal with even numbers of replicas, as far as empty partitions
+// allow. Left where they are, they would have to move when they have data.
+func (r *rebalancer) withEmptyPartitionsSpread(current, goal Assignment) Assignment {
+	l := r.newLayout(goal)
+	if l.replicas.isEven() {
+		return goal
+	}
+
+	allowance := int64(0)
+	if r.bytesToCopy(current, goal) > 0 {
+		allowance = r.options.NegligibleBytes
+	}
+	l.evenReplicas(r.precision()/2, allowance)
+	if sameBrokers(goal, l.lists) {
+		return goal
+	}
+
+	settled, _ := r.chooseReplicas(l.lists, nil)
+	return settled
+}
+
 // evenReplicas moves the smallest replicas in place, until the counts are within the aim or the
 // allowance of bytes is spent.
 func (l *layout) evenReplicas(aim float64, allowance int64) {
 	l.replicas.level(aim, func(from, to int) bool {
-		if l.replicas.levelling(from, to) < 1 || !l.replicas.areOpposite(from, to) {
+		if l.wasFull[to] || l.replicas.levelling(from, to) < 1 || !l.replicas.areOpposite(from, to) {
 			return false
 		}
 
 		cheap := l.facts.someNearest(l.facts.between(l.movable[from], -1, float64(allowance)), -1)
-		canMove := func(p int) bool { return l.keepsBytes(p, from, to) && l.facts.canMove(l.lists[p], from, to) }
+		canMove := func(p int) bool { return l.keepsBytes(p, from, to) && l.canMove(p, from, to) }
 		p, ok := l.smallest(cheap, to, usualSlack, canMove)
 		if ok {
 			l.move(p, from, to)

@@ -22,7 +22,16 @@ func (r *rebalancer) explain(current Assignment, result outcome) []Shortfall {
 		e.budget = ByBudget
 	}
 
-	all := []Shortfall{e.notEmptied(), e.notDemoted(), e.almostFull(), e.unevenBytes(), e.unevenLeaders()}
+	var all []Shortfall
+	switch r.options.Scope {
+	case Everything:
+		all = []Shortfall{e.notEmptied(), e.notDemoted(), e.almostFull(), e.unevenBytes(), e.unevenLeaders(), e.tooFewRacks()}
+	case EmptyAndDemote:
+		all = []Shortfall{e.notEmptied(), e.notDemoted(), e.almostFull()}
+	case DemoteOnly:
+		all = []Shortfall{e.notDemoted()}
+	}
+
 	all = slices.DeleteFunc(all, func(s Shortfall) bool { return len(s.Brokers) == 0 })
 	for i, s := range all {
 		all[i].Brokers = slices.Compact(slices.Sorted(slices.Values(s.Brokers)))
@@ -77,9 +86,13 @@ func (e explainer) almostFull() Shortfall {
 			s.Reasons = append(s.Reasons, ByCordon)
 		case e.facts.offline[b]:
 			s.Reasons = append(s.Reasons, ByHealth)
+		case e.facts.rackless[b]:
+			s.Reasons = append(s.Reasons, ByMissingRack)
 		case e.bytes.target[b] > limit:
 			s.Reasons = append(s.Reasons, ByTotalSize)
-		case e.facts.tolerates(e.bytes.load):
+		case e.facts.options.Scope != Everything:
+			s.Reasons = append(s.Reasons, ByHealth)
+		case e.facts.toleratesBytes(e.bytes.load):
 			s.Reasons = append(s.Reasons, ByTolerance)
 		default:
 			s.Reasons = append(s.Reasons, e.byteReasons()...)
@@ -89,10 +102,11 @@ func (e explainer) almostFull() Shortfall {
 }
 
 func (e explainer) unevenBytes() Shortfall {
-	if e.facts.tolerates(e.bytes.load) {
+	if e.facts.toleratesBytes(e.bytes.load) {
 		return Shortfall{}
 	}
-	return Shortfall{Kind: UnevenBytes, Brokers: e.outliers(e.bytes), Reasons: e.byteReasons()}
+
+	return Shortfall{Kind: UnevenBytes, Brokers: e.idsOf(e.facts.byteOutliers(e.bytes)), Reasons: e.byteReasons()}
 }
 
 func (e explainer) unevenLeaders() Shortfall {
@@ -101,20 +115,53 @@ func (e explainer) unevenLeaders() Shortfall {
 	if l.isTolerable() {
 		return Shortfall{}
 	}
+	if r.rackless.size() > 0 {
+		// A broker without a rack gets no replicas, so only the others can be expected to be even.
+		racked := slices.Clone(r.leading)
+		for b := range r.rackless.members() {
+			racked[b] = false
+		}
+		if l = r.newLeadership(e.next, r.leaderSharesOf(racked), nil); l.isTolerable() {
+			return Shortfall{}
+		}
+	}
 
-	s := Shortfall{Kind: UnevenLeaders, Brokers: e.outliers(l.totals)}
+	s := Shortfall{Kind: UnevenLeaders, Brokers: e.idsOf(l.totals.outliers())}
 	if e.budget != noReason {
 		s.Reasons = []Reason{e.budget}
 		return s
 	}
 
 	// If the replicas allow even leaders, the cause is temporary, such as a demotion or a restart.
-	if r.hasBrokerDown() || r.tolerates(r.newLayout(e.next).bestLeaders().totals.load) {
+	switch {
+	case r.hasBrokerDown() || r.toleratesLeaders(r.newLayout(e.next).bestLeaders().totals.load):
 		s.Reasons = e.temporaryReasons()
+	case r.leadersDifferFromBytes():
+		return Shortfall{} // Small volumes hold few replicas, and equal leaders are no goal beyond those.
 	}
 	if len(s.Reasons) == 0 {
 		s.Reasons = e.mainReasons(l.totals, func(p int) ([]int32, int64) { return e.next[p][:1], 1 })
 	}
+	return s
+}
+
+// tooFewRacks names the brokers that have no room for the repairs of racks that the goal lacks.
+func (e explainer) tooFewRacks() Shortfall {
+	r, s := e.facts, Shortfall{Kind: TooFewRacks, Reasons: []Reason{ByRoom}}
+	if len(r.options.Room) == 0 {
+		return s
+	}
+
+	repairs, _, _ := r.findRepairs(e.goal) // the errors are those of the call, which has none
+	bytes, lacksRoom := r.bytesOf(e.goal), make(set, len(r.ids))
+	for _, fix := range repairs {
+		for _, b := range r.open.brokers {
+			if len(fix.crowded) > 0 && r.inRackOf(b, fix.kept) == 0 && r.space(fix.partition) > r.limit[b]-bytes[b] {
+				lacksRoom[b] = true
+			}
+		}
+	}
+	s.Brokers = r.idsAt(lacksRoom.indexes())
 	return s
 }
 
@@ -134,8 +181,8 @@ func (e explainer) temporaryReasons() (reasons []Reason) {
 	return reasons
 }
 
-func (e explainer) outliers(g gauge) (ids []int32) {
-	for _, b := range g.outliers() {
+func (e explainer) idsOf(brokers []int) (ids []int32) {
+	for _, b := range brokers {
 		ids = append(ids, e.facts.ids[b])
 	}
 	return ids
@@ -182,11 +229,19 @@ func (e explainer) mainReasons(g gauge, loadOf func(p int) (brokers []int32, loa
 // obstacle returns why a replica moves to none of the receivers.
 func (e explainer) obstacle(p, from int, receivers []int) Reason {
 	replicas := e.next[p]
+	canMove := func(to int) bool { return e.facts.canMove(replicas, from, to) }
+	hasRoom := func(to int) bool {
+		limit := e.facts.limit[to]
+		return e.facts.space(p) <= limit-e.bytes.load[to] && e.bytes.target[to] <= float64(limit)
+	}
+
 	switch pinned := e.facts.pinnedBy(p, replicas); {
 	case pinned != noReason:
 		return pinned
-	case slices.ContainsFunc(receivers, func(to int) bool { return e.facts.canMove(replicas, from, to) }):
+	case slices.ContainsFunc(receivers, func(to int) bool { return canMove(to) && hasRoom(to) }):
 		return ByLargePartitions
+	case slices.ContainsFunc(receivers, canMove):
+		return ByRoom
 	case slices.ContainsFunc(receivers, func(to int) bool { return !slices.Contains(replicas, int32(to)) }):
 		return ByRacks
 	}

@@ -15,13 +15,14 @@ type shares struct {
 	sum     float64
 }
 
-// sharesOf returns the shares of the brokers in the set. It leaves out those without a capacity.
-func (r *rebalancer) sharesOf(brokers set) shares {
+// sharesOf returns the shares of the brokers in the set. If there are capacities, it leaves out the
+// brokers without one.
+func (r *rebalancer) sharesOf(brokers set, capacity map[int32]int64) shares {
 	s := shares{weights: make([]float64, len(brokers))}
 	for b := range brokers.members() {
 		weight := 1.0
-		if len(r.options.Capacity) > 0 {
-			weight = float64(r.options.Capacity[r.ids[b]])
+		if len(capacity) > 0 {
+			weight = float64(capacity[r.ids[b]])
 		}
 		if weight > 0 {
 			s.brokers, s.weights[b], s.sum = append(s.brokers, b), weight, s.sum+weight
@@ -30,8 +31,17 @@ func (r *rebalancer) sharesOf(brokers set) shares {
 	return s
 }
 
+// leaderSharesOf returns the shares of the leaders for the brokers in the set.
+func (r *rebalancer) leaderSharesOf(brokers set) shares {
+	if r.options.EqualLeaders {
+		return r.sharesOf(brokers, nil)
+	}
+	return r.sharesOf(brokers, r.options.Capacity)
+}
+
 func (r *rebalancer) findShares() error {
-	r.open, r.all = r.sharesOf(r.accepts), r.sharesOf(r.keeps)
+	r.open, r.all = r.sharesOf(r.accepts, r.options.Capacity), r.sharesOf(r.keeps, r.options.Capacity)
+	r.openLeaders, r.allLeaders = r.leaderSharesOf(r.accepts), r.leaderSharesOf(r.keeps)
 
 	var missing []int32
 	for b := range r.accepts.members() {
@@ -39,10 +49,18 @@ func (r *rebalancer) findShares() error {
 			missing = append(missing, r.ids[b])
 		}
 	}
-	if len(missing) > 0 {
+	if len(missing) > 0 && r.options.Scope != DemoteOnly {
 		return &MissingCapacityError{Brokers: missing}
 	}
 	return nil
+}
+
+// leadersDifferFromBytes reports whether a broker's share of the leaders is far from its share of the
+// bytes. A small broker may then have too few replicas for its leaders.
+func (r *rebalancer) leadersDifferFromBytes() bool {
+	return slices.ContainsFunc(r.open.brokers, func(b int) bool {
+		return math.Abs(r.open.of(b, 1)/r.openLeaders.of(b, 1)-1) > defaultTolerance
+	})
 }
 
 func (s shares) has(broker int) bool { return s.weights[broker] > 0 }
@@ -83,10 +101,24 @@ func (r *rebalancer) newGauge(s shares, load []int64, unplaced int64) gauge {
 	return g
 }
 
-// tolerates reports whether the loads are within the tolerance. It also accepts the average of all
-// listed brokers, so that a cordon or a restart does not make an even cluster uneven.
-func (r *rebalancer) tolerates(load []int64) bool {
-	return r.newGauge(r.open, load, 0).isEven() || r.newGauge(r.all, load, 0).isEven()
+// toleratesBytes reports whether the bytes are within the tolerance. It also accepts the average of
+// all listed brokers, so that a cordon or a restart does not make an even cluster uneven.
+func (r *rebalancer) toleratesBytes(load []int64) bool {
+	return len(r.byteOutliers(r.newGauge(r.open, load, 0))) == 0 || len(r.byteOutliers(r.newGauge(r.all, load, 0))) == 0
+}
+
+// byteOutliers returns the brokers whose bytes are outside the tolerance by a distance that matters.
+func (r *rebalancer) byteOutliers(bytes gauge) []int {
+	return slices.DeleteFunc(bytes.outliers(), func(b int) bool { return r.isNegligible(bytes.surplus(b)) })
+}
+
+func (r *rebalancer) isNegligible(bytes float64) bool {
+	return math.Abs(bytes) < float64(r.options.NegligibleBytes)
+}
+
+// toleratesLeaders is like toleratesBytes, for the numbers of leaders.
+func (r *rebalancer) toleratesLeaders(load []int64) bool {
+	return r.newGauge(r.openLeaders, load, 0).isEven() || r.newGauge(r.allLeaders, load, 0).isEven()
 }
 
 // precision is the tolerance that moves stay clear of. A large tolerance makes moves rare, but does

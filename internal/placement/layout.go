@@ -18,6 +18,10 @@ type layout struct {
 	counts          topicCounts // the replicas of each topic on each broker
 	topicTotals     []int64     // the replicas of each topic that the open brokers share
 	movable         []bySize    // the partitions of each broker that are not pinned
+
+	ceiling []int64 // the most bytes of each broker
+	shares  shares  // those of the open brokers, within the ceilings
+	wasFull set     // the brokers that had no room at the start
 }
 
 // newLayout returns the layout of a copy of the assignment. Replicas that the lists lack are part of
@@ -51,7 +55,16 @@ func (r *rebalancer) newLayout(a Assignment) *layout {
 		}
 	}
 
-	l.bytes, l.replicas = r.newGauge(r.open, r.bytesOf(a), missingBytes), r.newGauge(r.open, replicas, missingReplicas)
+	bytes, total := r.bytesOf(a), missingBytes
+	for _, b := range r.open.brokers {
+		total += bytes[b]
+	}
+	l.ceiling, l.wasFull = r.ceilings(bytes), make(set, len(r.ids))
+	l.shares = r.open.withinCeilings(l.ceiling, total)
+	l.bytes, l.replicas = r.newGauge(l.shares, bytes, missingBytes), r.newGauge(l.shares, replicas, missingReplicas)
+	for _, b := range r.open.brokers {
+		l.wasFull[b] = l.room(b) == 0
+	}
 	return l
 }
 
@@ -83,10 +96,11 @@ func (l *layout) move(p, from, to int) {
 
 // aboveShare returns by how many replicas a broker exceeds its share of a topic, rounded up.
 func (l *layout) aboveShare(broker, topic int) int {
-	return l.counts.of(broker, topic) - l.facts.open.roundedUp(broker, l.topicTotals[topic])
+	return l.counts.of(broker, topic) - l.shares.roundedUp(broker, l.topicTotals[topic])
 }
 
-// allows reports whether the racks and the limit of the topic allow a replica to move.
+// allows reports whether the racks and the limit of the topic allow a replica to move. It does not
+// look at the room.
 func (l *layout) allows(p, from, to, slack int) bool {
 	return l.facts.canMove(l.lists[p], from, to) && l.aboveShare(to, l.facts.topicOf[p]) < slack
 }

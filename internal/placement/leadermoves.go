@@ -15,7 +15,7 @@ func (l *layout) withRoomForLeaders() *layout {
 		return l // The broker will lead its share again when it is back.
 	}
 
-	for !l.facts.tolerates(l.facts.leadersOf(l.lists)) {
+	for !l.facts.toleratesLeaders(l.facts.leadersOf(l.lists)) {
 		next := l.afterLeaderMoves()
 		if next == nil {
 			break
@@ -28,7 +28,7 @@ func (l *layout) withRoomForLeaders() *layout {
 // afterLeaderMoves returns a layout with clearly better leaders and bytes that are as even, or nil.
 func (l *layout) afterLeaderMoves() *layout {
 	before := l.bestLeaders().totals
-	if l.facts.tolerates(before.load) {
+	if l.facts.toleratesLeaders(before.load) {
 		return nil
 	}
 
@@ -37,6 +37,10 @@ func (l *layout) afterLeaderMoves() *layout {
 		{slack: usualSlack, anyBytes: true},
 		{slack: anySlack, anyBytes: true},
 	} {
+		if m.anyBytes && l.facts.leadersDifferFromBytes() {
+			break // A small broker would trade its large replicas for small ones, only to lead more.
+		}
+
 		next := m.run(l)
 		after := next.bestLeaders().totals
 		isEnough := !m.anyBytes || after.isEven()
@@ -48,8 +52,8 @@ func (l *layout) afterLeaderMoves() *layout {
 }
 
 func (l *layout) hasBytesAsEven(before *layout) bool {
-	if l.facts.tolerates(before.bytes.load) {
-		return l.facts.tolerates(l.bytes.load)
+	if before.hasEvenBytes() {
+		return l.hasEvenBytes()
 	}
 	return len(l.bytes.outliers()) <= len(before.bytes.outliers()) && l.bytes.deviation() <= before.bytes.deviation()+minGap
 }
@@ -59,19 +63,19 @@ func (l *layout) hasBytesAsEven(before *layout) bool {
 func (l *layout) bestLeaders() *leadership {
 	r, a := l.facts, l.lists.Clone()
 	isFree := make([]bool, len(a))
-	leaders := make([]float64, len(r.ids))
+	leaders, weights := make([]float64, len(r.ids)), r.openLeaders.weights
 	for p, replicas := range a {
 		frozen := r.frozenBy(p, replicas)
 		if isFree[p] = frozen == noReason || frozen == ByMoving; isFree[p] {
 			// The broker with the fewest leaders so far comes first. One without a share comes last.
 			slices.SortFunc(replicas, func(x, y int32) int {
-				return cmp.Or(cmp.Compare((leaders[x]+1)/r.open.weights[x], (leaders[y]+1)/r.open.weights[y]), int(x-y))
+				return cmp.Or(cmp.Compare((leaders[x]+1)/weights[x], (leaders[y]+1)/weights[y]), int(x-y))
 			})
 		}
 		leaders[replicas[0]]++
 	}
 
-	best := r.newLeadership(a, r.open, func(p int, _ int32) bool { return isFree[p] })
+	best := r.newLeadership(a, r.openLeaders, func(p int, _ int32) bool { return isFree[p] })
 	best.evenTotals(anySlack, anyGain)
 	return best
 }
@@ -92,7 +96,7 @@ func (m leaderMover) run(l *layout) *layout {
 	l = l.clone()
 	for range rounds {
 		leaders := l.bestLeaders()
-		if r.tolerates(leaders.totals.load) || !m.moveAll(l, leaders) || !m.anyBytes {
+		if r.toleratesLeaders(leaders.totals.load) || !m.moveAll(l, leaders) || !m.anyBytes {
 			break
 		}
 		l = l.levelled(aim)
@@ -130,7 +134,7 @@ func (m leaderMover) source(l *layout, p, to int) int {
 
 	for _, replica := range l.lists[p] {
 		b := int(replica)
-		if !r.accepts[b] || !r.canMove(l.lists[p], b, to) || !m.anyBytes && !l.keepsBytes(p, b, to) {
+		if !r.accepts[b] || !l.canMove(p, b, to) || !m.anyBytes && !l.keepsBytes(p, b, to) {
 			continue
 		}
 		if best < 0 || cmp.Or(cmp.Compare(l.replicas.offset(b, 0), l.replicas.offset(best, 0)), best-b) > 0 {

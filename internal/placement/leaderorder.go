@@ -4,6 +4,7 @@ package placement
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -11,8 +12,11 @@ import (
 // list changes only for a demotion or for a clearly better result.
 func (r *rebalancer) choosePreferredLeaders(current, next Assignment) Assignment {
 	next = r.withFitLeaders(current, next)
-	mayLead := func(p int, b int32) bool { return r.frozenBy(p, next[p]) == noReason && !r.isUnhealthy(p, b) }
-	l := r.newLeadership(next, r.leadingShares(), mayLead)
+	if r.options.Scope != Everything {
+		return next
+	}
+
+	l := r.leadershipOf(next)
 	if !next.Equal(current) {
 		l = l.evened()
 	}
@@ -27,14 +31,14 @@ func (r *rebalancer) choosePreferredLeaders(current, next Assignment) Assignment
 	return l.lists
 }
 
-// leadingShares returns the shares of the brokers that should lead.
-func (r *rebalancer) leadingShares() shares {
-	leading := slices.Clone(r.accepts)
-	for b := range r.demoted.members() {
-		leading[b] = false
-	}
-	return r.sharesOf(leading)
+// leadershipOf returns the leadership in which each healthy replica of a list that may change can lead.
+func (r *rebalancer) leadershipOf(a Assignment) *leadership {
+	mayLead := func(p int, b int32) bool { return r.frozenBy(p, a[p]) == noReason && !r.isUnhealthy(p, b) }
+	return r.newLeadership(a, r.leadingShares(), mayLead)
 }
+
+// leadingShares returns the shares of the brokers that should lead.
+func (r *rebalancer) leadingShares() shares { return r.leaderSharesOf(r.leading) }
 
 // withFitLeaders returns next with another leader for each partition whose leader is demoted, and
 // for each changed partition whose leader is unhealthy.
@@ -75,14 +79,20 @@ func (r *rebalancer) unfitness(p int, broker int32) int {
 
 // isTolerable reports whether the totals are within the tolerance.
 func (l *leadership) isTolerable() bool {
-	return l.totals.isEven() || l.facts.newGauge(l.facts.all, l.totals.load, 0).isEven()
+	return l.totals.isEven() || l.facts.newGauge(l.facts.allLeaders, l.totals.load, 0).isEven()
 }
 
-// isLopsided reports whether the bytes that brokers lead are far outside the tolerance. They vary
-// much more than counts, so a smaller difference is no reason to change a cluster.
+// lopsidedMargin is added to the tolerance for the bytes that brokers lead. A few large partitions
+// decide these, so they vary much more than counts: on the clusters of the benchmark, leaders that
+// are even by count differ by tens of percent in bytes. That is no reason to change a cluster.
+const lopsidedMargin = 0.4
+
+// isLopsided reports whether the bytes that brokers lead are far outside the tolerance.
 func (l *leadership) isLopsided() bool {
-	const margin = 0.4
-	return l.ledBytes().deviation() > l.facts.options.Tolerance+margin
+	bytes := l.ledBytes()
+	return slices.ContainsFunc(bytes.brokers, func(b int) bool {
+		return math.Abs(bytes.offset(b, 0)) > l.facts.options.Tolerance+lopsidedMargin && !l.facts.isNegligible(bytes.surplus(b))
+	})
 }
 
 // isBetter reports whether the leaders are worth a change. The tolerance of the totals comes first,

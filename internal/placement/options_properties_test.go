@@ -92,12 +92,16 @@ func (s scene) applied(t *testing.T) scene {
 		t.Fatal(err)
 	}
 
-	s.topics = maps.Clone(s.topics)
+	next := s
+	next.topics = maps.Clone(s.topics)
 	for name, topic := range s.topics {
 		topic.Assignment = got[name]
-		s.topics[name] = topic
+		next.topics[name] = topic
 	}
-	return s
+	if len(s.options.Room) > 0 {
+		next.options.Room = s.roomAfter(next)
+	}
+	return next
 }
 
 func (s scene) assignments() map[string]placement.Assignment {
@@ -171,7 +175,8 @@ func (s scene) crowdedTopics() (found []string) {
 // checkStep fails the test if the change to next breaks a promise of RebalanceCluster.
 func (s scene) checkStep(t *testing.T, next scene) {
 	t.Helper()
-	if s.hasOnlyFreeLeaders() && !next.needsItsLeaders() {
+	s.checkRoom(t, next)
+	if s.options.Scope == placement.Everything && s.hasOnlyFreeLeaders() && !next.needsItsLeaders() {
 		none(t, "leaders", next.crowdedTopics())
 	}
 	if _, size := s.copiedFor(next); size > s.options.MaxBytes {

@@ -13,8 +13,9 @@ import (
 // for the partitions of all topics, in the order of list, with the indexes of brokers in place of ids.
 type rebalancer struct {
 	*cluster
-	options     Options
-	repairRacks bool
+	options Options
+	// knowsRacks is false if a listed broker has no rack and is not one of rackless.
+	knowsRacks bool
 
 	names []string         // of the topics, sorted
 	list  []topicPartition // smallest first
@@ -23,8 +24,19 @@ type rebalancer struct {
 	topicOf []int   // indexes of names
 
 	cordoned, offline, demoted set
+	// rackless are the brokers that would accept replicas if they had a rack.
+	rackless set
+	// leading are the brokers that should lead: the open ones, and the rackless ones that have a
+	// replica, unless they are demoted.
+	leading set
+
 	// open are the brokers that accept replicas, and all are the listed ones whose capacity is known.
 	open, all shares
+	// openLeaders and allLeaders divide the leaders among the same brokers.
+	openLeaders, allLeaders shares
+
+	// limit and full are the bytes with which a broker has used up the two parts of its Room.
+	limit, full []int64
 }
 
 // topicPartition is a partition of one of several topics.
@@ -44,21 +56,27 @@ func newRebalancer(topics map[string]Topic, brokers []Broker, options Options) (
 		return nil, nil, err
 	}
 
+	var rackless []int32
+	withoutRack := WithoutRack(brokers)
+	if options.AvoidWithoutRack && len(withoutRack) < len(brokers) {
+		rackless = Added(slices.Concat(options.Cordoned, options.Down, options.Faulty), withoutRack)
+	}
+
 	target := Target{
 		Partitions: max(len(current), 1),
 		Brokers:    brokers,
 		Allowed:    idsOf(brokers),
-		Avoid:      slices.Concat(options.Cordoned, options.Down, options.Faulty),
+		Avoid:      slices.Concat(options.Cordoned, options.Down, options.Faulty, rackless),
 	}
 	if _, err := target.resolve(current); err != nil {
 		return nil, nil, err
 	}
 	r.cluster = newCluster(current, target)
 	r.cordoned, r.demoted = r.setOf(options.Cordoned), r.setOf(options.Demoted)
-	r.offline = r.setOf(slices.Concat(options.Down, options.Faulty))
+	r.offline, r.rackless = r.setOf(slices.Concat(options.Down, options.Faulty)), r.setOf(rackless)
 
 	// If only some brokers have a rack, an administrator is adding racks to the brokers one by one.
-	r.repairRacks = len(WithoutRack(brokers)) == 0
+	r.knowsRacks = len(withoutRack) == len(rackless)
 
 	if err := r.findShares(); err != nil {
 		return nil, nil, err
@@ -69,7 +87,38 @@ func newRebalancer(topics map[string]Topic, brokers []Broker, options Options) (
 			replicas[i] = int32(r.index[id])
 		}
 	}
+	r.findLimits(current)
+	r.findLeading(current)
 	return r, current, nil
+}
+
+func (r *rebalancer) findLeading(current Assignment) {
+	r.leading = slices.Clone(r.accepts)
+	for _, replicas := range current {
+		for _, b := range replicas {
+			r.leading[b] = r.leading[b] || r.rackless[b]
+		}
+	}
+	for b := range r.demoted.members() {
+		r.leading[b] = false
+	}
+}
+
+// withoutRestrictions returns the facts for a choice of replicas without Room, NegligibleBytes and
+// AvoidWithoutRack.
+func (r *rebalancer) withoutRestrictions(current Assignment) (*rebalancer, error) {
+	plain, brokers := *r, *r.cluster
+	plain.options.Room, plain.options.NegligibleBytes = nil, 0
+	plain.findLimits(current)
+
+	brokers.accepts = slices.Clone(r.accepts)
+	for b := range r.rackless.members() {
+		brokers.accepts[b], plain.knowsRacks = true, false
+	}
+	plain.cluster, plain.rackless = &brokers, make(set, len(r.ids))
+
+	err := plain.findShares()
+	return &plain, err
 }
 
 // join lists the partitions of all topics, and returns a copy of their replicas.
@@ -160,6 +209,14 @@ func (r *rebalancer) setOf(ids []int32) set {
 		s[b] = slices.Contains(ids, id)
 	}
 	return s
+}
+
+// indexes returns the members in the form of a replica list.
+func (s set) indexes() (brokers []int32) {
+	for b := range s.members() {
+		brokers = append(brokers, int32(b))
+	}
+	return brokers
 }
 
 // hasAny reports whether one of the brokers is a member.

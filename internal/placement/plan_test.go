@@ -67,14 +67,13 @@ func TestPlanClusterBytes(t *testing.T) {
 			[]int64{20, 20, 0}, 20,
 		},
 	} {
-		plan := c.plan(t)
+		after := c.applied(t)
 		var bytes []int64
-		var sent int64
-		for _, b := range plan.Brokers {
-			bytes, sent = append(bytes, b.After.Bytes), sent+b.Out
+		for i := range c.bytes {
+			bytes = append(bytes, placement.Loads(after.topics)[int32(i+1)].Bytes)
 		}
-		if !slices.Equal(bytes, c.bytes) || plan.BytesToCopy != c.copied || sent != c.copied {
-			t.Errorf("%s: got %v with copies of %d and %d, want %v and %d", name, bytes, plan.BytesToCopy, sent, c.bytes, c.copied)
+		if _, copied := c.copiedFor(after); !slices.Equal(bytes, c.bytes) || copied != c.copied {
+			t.Errorf("%s: got %v with copies of %d, want %v and %d", name, bytes, copied, c.bytes, c.copied)
 		}
 	}
 }

@@ -21,9 +21,18 @@ type Topic struct {
 	Unhealthy map[int][]int32
 }
 
+// size returns the bytes of one replica of the partition, or -1 if they are unknown.
+func (t Topic) size(partition int) int64 {
+	if partition >= len(t.Sizes) {
+		return -1
+	}
+	return max(t.Sizes[partition], -1)
+}
+
 // Options steer [RebalanceCluster]. Start with [DefaultOptions].
 type Options struct {
-	// MaxBytes limits the bytes to copy. The replicas of a larger partition never move.
+	// MaxBytes limits the bytes to copy. The replicas of a larger partition never move. A limit that is
+	// enough for the result without a limit gives that result.
 	MaxBytes int64
 	// Tolerance is the fraction of its share by which the load of a broker may differ from it.
 	Tolerance float64
@@ -45,7 +54,36 @@ type Options struct {
 	Capacity map[int32]int64
 	// Completion is the rule of the cluster for partitions with unhealthy replicas.
 	Completion Completion
+
+	// Room limits the bytes that each broker gains. A broker without an entry has no limit. The other
+	// brokers divide the bytes that a broker has no room for.
+	Room map[int32]Room
+	// Scope limits the kinds of changes.
+	Scope Scope
+	// EqualLeaders makes Capacity steer only the bytes. Brokers lead equal shares, as far as their
+	// replicas allow.
+	EqualLeaders bool
+	// NegligibleBytes is a distance from a broker's share of the bytes that is within any tolerance.
+	// If it is set, a call that has work also evens out the numbers of replicas with empty
+	// partitions. A call that copies data may copy this many bytes more for that.
+	NegligibleBytes int64
+	// AvoidWithoutRack gives a live broker without a rack no new replica while others have racks. It
+	// keeps its replicas, and the racks of their partitions are not repaired.
+	AvoidWithoutRack bool
 }
+
+// Scope says which kinds of changes [RebalanceCluster] makes.
+type Scope int
+
+const (
+	// Everything empties and demotes brokers, repairs racks, and evens out bytes and leaders.
+	Everything Scope = iota
+	// EmptyAndDemote moves only the replicas of brokers that are not listed, and takes leaders only
+	// from demoted brokers.
+	EmptyAndDemote
+	// DemoteOnly moves no replica, and takes leaders only from demoted brokers.
+	DemoteOnly
+)
 
 const defaultTolerance = 0.1
 
@@ -76,40 +114,4 @@ func RebalanceCluster(topics map[string]Topic, brokers []Broker, options Options
 		return nil, err
 	}
 	return r.byTopic(result.next), nil
-}
-
-// outcome is the result of one call.
-type outcome struct {
-	next Assignment
-	// goal has the brokers that each partition would get without a budget, in no particular order.
-	goal Assignment
-	// blocked has the reason for each partition that keeps a replica that cannot stay.
-	blocked map[int]Reason
-}
-
-// rebalance chooses the brokers of each partition, cuts the copies to the budget, and then chooses
-// the leaders.
-func (r *rebalancer) rebalance(current Assignment) (outcome, error) {
-	repairs, blocked, err := r.findRepairs(current)
-	if err != nil {
-		return outcome{}, err
-	}
-
-	goal := r.chooseReplicas(current, repairs)
-	next := r.nextPortion(current, goal, repairs)
-	return outcome{next: r.choosePreferredLeaders(current, next), goal: goal, blocked: blocked}, nil
-}
-
-// chooseReplicas returns the brokers of each partition. It ends only where a second call would move
-// nothing, and it does not look at demoted brokers, so that a demotion copies no data.
-func (r *rebalancer) chooseReplicas(current Assignment, repairs []repair) Assignment {
-	l := r.newLayout(r.repaired(current, repairs))
-	if len(repairs) > 0 && r.tolerates(r.bytesOf(current)) {
-		// The user only wants to empty a broker. With racks, a perfect balance copies much more.
-		l = l.withEvenBytes(r.looseAim())
-	}
-	if even := l.withEvenBytes(r.fineAim()); even != l {
-		l = even.withEvenCounts(r.bytesToCopy(l.lists, even.lists))
-	}
-	return l.withRoomForLeaders().lists
 }

@@ -12,6 +12,9 @@ import (
 type repair struct {
 	partition int
 	kept      []int32
+	// crowded are the replicas that leave only because they share a rack. They stay if no broker of
+	// another rack has room.
+	crowded []int32
 }
 
 // findRepairs returns the partitions with replicas that cannot stay and can move, the largest first.
@@ -20,6 +23,10 @@ func (r *rebalancer) findRepairs(a Assignment) (repairs []repair, blocked map[in
 	blocked = map[int]Reason{}
 	bytes := r.bytesOf(a)
 	for p, replicas := range a {
+		if r.options.Scope == DemoteOnly && len(replicas) > 0 {
+			continue
+		}
+
 		kept := r.listedOnce(replicas)
 		if err := r.checkCount(p, kept); err != nil {
 			return nil, nil, fmt.Errorf("topic %s: %w", r.names[r.topicOf[p]], err)
@@ -34,16 +41,24 @@ func (r *rebalancer) findRepairs(a Assignment) (repairs []repair, blocked map[in
 			}
 		}
 
-		if pinned := r.pinnedBy(p, kept); r.repairRacks && (pinned == noReason || pinned == ByUnknownSize) {
-			kept = r.withRoomForRacks(p, kept, bytes)
+		spread := kept
+		if r.repairsRacks(p, kept) {
+			spread = r.withoutCrowdedReplicas(p, kept, bytes)
 		}
-		if len(kept) < len(replicas) {
-			repairs = append(repairs, repair{partition: p, kept: kept})
+		if len(spread) < len(replicas) {
+			repairs = append(repairs, repair{partition: p, kept: spread, crowded: Added(spread, kept)})
 		}
 	}
 
 	slices.Reverse(repairs)
 	return repairs, blocked, nil
+}
+
+// repairsRacks reports whether replicas of a partition may move only to reach more racks.
+func (r *rebalancer) repairsRacks(p int, replicas []int32) bool {
+	pinned := r.pinnedBy(p, replicas)
+	return r.options.Scope == Everything && r.knowsRacks && !r.rackless.hasAny(replicas) &&
+		(pinned == noReason || pinned == ByUnknownSize)
 }
 
 // listedOnce returns the replicas that are on listed brokers, without duplicates.
@@ -100,7 +115,9 @@ func (r *rebalancer) obstacle(p int, replicas, kept []int32) Reason {
 	switch {
 	case len(listed) > 0 && (len(candidates) < len(replicas) || losesARack(listed)):
 		return ByCordon
-	case len(candidates) < len(replicas), r.repairRacks && losesARack(r.listedAndDown()):
+	case len(candidates) < len(replicas) && len(Added(kept, r.rackless.indexes())) >= len(replicas)-len(candidates):
+		return ByMissingRack
+	case len(candidates) < len(replicas), r.knowsRacks && losesARack(r.listedAndDown()):
 		return ByHealth
 	}
 
@@ -133,9 +150,9 @@ func (r *rebalancer) rackCount(brokers []int32) int {
 	return n
 }
 
-// withRoomForRacks drops replicas that share a rack, until new ones can reach as many racks as
+// withoutCrowdedReplicas drops replicas that share a rack, until new ones can reach as many racks as
 // possible. It takes those of the fullest brokers, and subtracts them from bytes.
-func (r *rebalancer) withRoomForRacks(p int, kept []int32, bytes []int64) []int32 {
+func (r *rebalancer) withoutCrowdedReplicas(p int, kept []int32, bytes []int64) []int32 {
 	if racks := r.rackCount(kept); racks == len(kept) || racks == r.racks {
 		return kept
 	}
@@ -156,66 +173,136 @@ func (r *rebalancer) withRoomForRacks(p int, kept []int32, bytes []int64) []int3
 	return kept
 }
 
-// repaired returns the assignment after the repairs.
-func (r *rebalancer) repaired(a Assignment, repairs []repair) Assignment {
+// repaired returns the assignment after the repairs, and those of them that have changed a list.
+func (r *rebalancer) repaired(a Assignment, repairs []repair) (Assignment, []repair) {
 	if len(repairs) == 0 {
-		return a
+		return a, nil
 	}
 
-	a = slices.Clone(a)
+	stripped, reserved := slices.Clone(a), make([]int64, len(r.ids))
 	for _, fix := range repairs {
-		a[fix.partition] = fix.kept
-	}
-	l := r.newLayout(a)
-
-	// Partitions that need every rack have no choice of one. They go first, so that the others can
-	// fill the racks that still have room.
-	racks := r.rackCount(r.withOpenBrokers(nil))
-	for _, needsEveryRack := range []bool{true, false} {
-		for _, fix := range repairs {
-			if (r.list[fix.partition].replicas >= racks) == needsEveryRack {
-				l.complete(fix.partition)
-			}
+		stripped[fix.partition] = fix.kept
+		for _, b := range fix.crowded {
+			reserved[b] += r.bytes(fix.partition)
 		}
 	}
-	return l.lists
+
+	m := repairer{layout: r.newLayout(stripped), reserved: reserved}
+	for _, fix := range r.inOrderOfNeed(repairs) {
+		m.repair(fix)
+	}
+
+	isUndone := func(fix repair) bool { return copies(a[fix.partition], m.lists[fix.partition]) == 0 }
+	return m.lists, slices.DeleteFunc(slices.Clone(repairs), isUndone)
 }
 
-// complete gives a partition the replicas that its list lacks.
-func (l *layout) complete(p int) {
-	for len(l.lists[p]) < l.facts.list[p].replicas {
+// inOrderOfNeed returns the repairs in the order in which they choose their brokers.
+//
+// If room is limited, replicas that have to leave get it before those that only share a rack. Then
+// partitions that need every rack go first, because they have no choice of one. The others can fill
+// the racks that are still below their share.
+func (r *rebalancer) inOrderOfNeed(repairs []repair) []repair {
+	racks := r.rackCount(r.withOpenBrokers(nil))
+
+	var turns [4][]repair
+	for _, fix := range repairs {
+		turn, wanted := 0, r.list[fix.partition].replicas
+		if len(r.options.Room) > 0 && len(fix.kept)+len(fix.crowded) == wanted {
+			turn += 2
+		}
+		if wanted < racks {
+			turn++
+		}
+		turns[turn] = append(turns[turn], fix)
+	}
+	return slices.Concat(turns[:]...)
+}
+
+// repairer completes the lists of a layout.
+type repairer struct {
+	*layout
+	// reserved are the bytes of the crowded replicas that may still have to stay on each broker.
+	reserved []int64
+}
+
+// repair completes a list. If the new replicas do not fit, the crowded ones return one by one.
+func (m repairer) repair(fix repair) {
+	p := fix.partition
+	for _, b := range fix.crowded {
+		m.reserved[b] -= m.facts.bytes(p)
+	}
+
+	for _, b := range fix.crowded {
+		before := len(m.lists[p])
+		if m.complete(p) {
+			return
+		}
+
+		for _, added := range m.lists[p][before:] {
+			m.count(p, int(added), -1)
+		}
+		m.lists[p] = append(m.lists[p][:before], b)
+		m.count(p, int(b), 1)
+	}
+	m.complete(p)
+}
+
+// complete gives a partition the replicas that its list lacks. It reports whether all of them are
+// within the limits of their brokers.
+func (m repairer) complete(p int) (fits bool) {
+	fits = true
+	for len(m.lists[p]) < m.facts.list[p].replicas {
 		best, lowest := -1, placeRank{}
-		for _, b := range l.facts.open.brokers {
-			if slices.Contains(l.lists[p], int32(b)) {
+		for _, b := range m.facts.open.brokers {
+			if slices.Contains(m.lists[p], int32(b)) {
 				continue
 			}
-			if rank := l.rankOf(p, b); best < 0 || slices.Compare(rank[:], lowest[:]) < 0 {
+			if rank := m.rankOf(p, b); best < 0 || slices.Compare(rank[:], lowest[:]) < 0 {
 				best, lowest = b, rank
 			}
 		}
 
-		l.lists[p] = append(l.lists[p], int32(best))
-		l.count(p, best, 1)
+		fits = fits && m.limitsPassed(p, best) == 0
+		m.lists[p] = append(m.lists[p], int32(best))
+		m.count(p, best, 1)
 	}
+	return fits
+}
+
+// limitsPassed returns 0 if a new replica is within ToLimit of a broker, 1 if it is within ToFull,
+// and 2 otherwise.
+func (m repairer) limitsPassed(p, broker int) int {
+	switch bytes := m.bytes.load[broker] + m.reserved[broker] + m.facts.space(p); {
+	case bytes <= m.facts.limit[broker]:
+		return 0
+	case bytes <= m.facts.full[broker]:
+		return 1
+	}
+	return 2
 }
 
 // placeRank orders the brokers for a new replica. The lowest is the best.
-type placeRank [5]float64
+type placeRank [7]float64
 
-// rankOf ranks a broker by the replicas of the partition in its rack, then by the limit of the topic,
-// then by the bytes above its target. Among brokers with room, the spread of the topic decides.
-func (l *layout) rankOf(p, broker int) placeRank {
-	topic, size := l.facts.topicOf[p], l.facts.bytes(p)
+// rankOf ranks a broker by whether it adds a rack, then by its room, the replicas of the partition in
+// its rack, the limit of the topic, and the bytes above its target. Among brokers below their
+// target, the spread of the topic decides.
+func (m repairer) rankOf(p, broker int) placeRank {
+	topic, size := m.facts.topicOf[p], m.facts.bytes(p)
 	overflow := 0.0
 	if size > 0 {
-		overflow = max(l.bytes.offset(broker, size)-l.facts.fineAim()/3, 0) // Small replicas should not all go to one broker.
+		// Small replicas should not all go to one broker, so a part of the aim counts as no overflow.
+		overflow = max(m.bytes.offset(broker, size)-m.facts.fineAim()/3, 0)
 	}
 
+	inRack := m.facts.inRackOf(broker, m.lists[p])
 	return placeRank{
-		float64(l.facts.inRackOf(broker, l.lists[p])),
-		float64(max(l.aboveShare(broker, topic)+1-usualSlack, 0)),
+		float64(min(inRack, 1)),
+		float64(m.limitsPassed(p, broker)),
+		float64(inRack),
+		float64(max(m.aboveShare(broker, topic)+1-usualSlack, 0)),
 		overflow,
-		float64(l.counts.of(broker, topic)+1) / l.facts.open.weights[broker],
-		l.replicas.offset(broker, 1),
+		float64(m.counts.of(broker, topic)+1) / m.facts.open.weights[broker],
+		m.replicas.offset(broker, 1),
 	}
 }

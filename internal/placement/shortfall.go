@@ -33,6 +33,9 @@ const (
 	UnevenBytes
 	// UnevenLeaders means that the numbers of preferred leaders of brokers are outside the tolerance.
 	UnevenLeaders
+	// TooFewRacks means that partitions stay on fewer racks than they could be on. The brokers are
+	// those of the missing racks, which have no room.
+	TooFewRacks
 )
 
 // Reason is a cause of a [Shortfall].
@@ -65,6 +68,10 @@ const (
 	ByTotalSize
 	// ByTolerance means that a broker is almost full although its bytes are within the tolerance.
 	ByTolerance
+	// ByRoom means that the brokers that should get replicas have no [Room] for them.
+	ByRoom
+	// ByMissingRack means that brokers without a rack get no replicas and keep theirs.
+	ByMissingRack
 )
 
 var shortfallTexts = map[ShortfallKind]string{
@@ -73,6 +80,7 @@ var shortfallTexts = map[ShortfallKind]string{
 	AlmostFull:    "Replicas fill more than 90 %% of the capacity of %s.",
 	UnevenBytes:   "The bytes of %s are outside the tolerance.",
 	UnevenLeaders: "The preferred leaders of %s are outside the tolerance.",
+	TooFewRacks:   "Partitions stay on too few racks, because they get no replica on %s.",
 }
 
 var reasonTexts = map[Reason]string{
@@ -89,6 +97,8 @@ var reasonTexts = map[Reason]string{
 	ByLargePartitions:   "The partitions are too large or too few for a more even result. Raise tolerance.",
 	ByDemotion:          "No replica moves because a broker is demoted. Take the broker out of demoted when it is back.",
 	ByTotalSize:         "The brokers are too small for their replicas. Add disks or brokers, or delete data.",
+	ByRoom:              "More replicas would fill a volume above 90 %. Add disks or brokers, or delete data.",
+	ByMissingRack:       "A broker without a rack gets no replicas and keeps its own, while others have racks. Set its broker.rack.",
 }
 
 // String returns the reason and the thing to do, in full sentences with the names of the options.
