@@ -34,6 +34,7 @@ func TestAccClusterBalance_story(t *testing.T) {
 
 	followGuides(t, w, cluster)
 	t.Run("interrupted create", func(t *testing.T) { interruptCreate(newHarness(t, cluster)) })
+	t.Run("released state", func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t)) })
 	t.Run("broken broker", func(t *testing.T) { breakBroker(newHarness(t, cluster)) })
 }
 

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package clusterbalance_test
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+)
+
+// openReleasedState uses the state files that testdata/record.sh has recorded. The plan of the settled one is empty.
+// With the other one, an apply finishes the reassignment that was interrupted, and removes its throttle.
+func openReleasedState(h harness, w *cli.Workspace) {
+	topic := h.prefix + "events"
+	h.Cluster.CreateTopicOn(h.t, topic, []int32{1}, []int32{2}, []int32{3})
+	h.Cluster.Produce(h.t, topic, 3, partitionBytes)
+
+	// With another rate than the recorded one, only private state shows that the provider set the throttle.
+	reassignment := fmt.Sprintf("reassignment = { throttle_bytes_per_second = %d }", fast)
+	w.Write("provider.tf", cli.ProviderBlock(h.Requests.BootstrapServers(), reassignment))
+	w.Write("main.tf", h.releasedFile("main.tf"))
+
+	w.Write("terraform.tfstate", h.releasedFile("settled.json"))
+	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
+	h.ExpectNoWrites()
+
+	h.moveWithThrottle(topic, 2, 3, 1, slow)
+	w.Write("terraform.tfstate", h.releasedFile("interrupted.json"))
+	w.Run("apply", "-auto-approve", "-var=empty=[3]").Succeeds().Says("0 added, 1 changed, 0 destroyed").SaysNot("outside Terraform")
+
+	h.expectSpread(counts{1: 2, 2: 1}, nil)
+	h.expectNoThrottle(topic)
+	w.Run("plan", "-detailed-exitcode", "-var=empty=[3]").Exits(cli.NoChanges)
+}
+
+// releasedFile returns a recorded file, with the registry of this CLI.
+func (h harness) releasedFile(name string) string {
+	h.t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", "0267cbb6", name))
+	if err != nil {
+		h.t.Fatal(err)
+	}
+
+	const registry = "registry.terraform.io"
+	return strings.ReplaceAll(string(text), registry, cmp.Or(os.Getenv("TF_ACC_PROVIDER_HOST"), registry))
+}
