@@ -36,7 +36,8 @@ func TestNeededElections(t *testing.T) {
 			{Partition: 0, Leader: 2, Replicas: []int32{1, 2}}, {Partition: 1, Leader: 2, Replicas: []int32{2, 1}}, {Partition: 2, Leader: -1, Replicas: []int32{3}},
 		}},
 	}
-	if got := fmt.Sprint(neededElections(topics)); got != "[other-0 other-2]" {
+	needed, _ := neededElections(topics)
+	if got := fmt.Sprint(needed); got != "map[other:[0 2]]" {
 		t.Errorf("Elections are needed for %s", got)
 	}
 }

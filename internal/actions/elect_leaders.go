@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -63,83 +64,63 @@ func (e *ElectLeaders) ModifyPlan(ctx context.Context, req action.ModifyPlanRequ
 	}
 }
 
-// election is a partition that its preferred leader does not lead.
-type election struct {
-	topic                string
-	partition, preferred int32
-}
-
-func (e election) String() string { return fmt.Sprintf("%s-%d", e.topic, e.partition) }
-
-// maxElections in a request. KRaft rejects a request with more than 10,000.
-const maxElections = 1000
-
 // electLeaders elects leaders and returns when all live brokers show them.
 func electLeaders(ctx context.Context, run *runstate.Run, config electLeadersConfig, p *progress) diag.Diagnostics {
 	topics, diags := describeTopics(ctx, run.Kafka, config.Topics, electLeadersFailure)
 	if diags.HasError() {
 		return diags
 	}
-	needed := neededElections(topics)
-	elected := kafkaapi.TopicPartitions{}
-	count := 0
-	var unavailable []election
-	for chunk := range slices.Chunk(needed, maxElections) {
-		p.report("Electing the preferred leaders of %s, %d done", display.Count(len(needed), "partition"), count)
-		rejected, err := run.Kafka.ElectPreferredLeaders(ctx, partitionsOf(chunk))
-		if err != nil {
-			diags.AddError(electLeadersFailure, fmt.Sprintf("%s Kafka has already elected the leaders of %s.", diagnostics.Explain(err, ""), display.Count(count, "partition")))
-			return diags
-		}
-		for _, e := range chunk {
-			switch err := rejected[e.topic][e.partition]; {
-			case err == nil:
-				elected[e.topic] = append(elected[e.topic], e.partition)
-				count++
-			case errors.Is(err, kafkaapi.ErrPreferredLeaderNotAvailable):
-				unavailable = append(unavailable, e)
-			case !errors.Is(err, kafkaapi.ErrUnknownTopic): // a topic that was deleted since the request began needs no leader
-				diags.AddError(fmt.Sprintf("Cannot elect the leader of partition %s", e), diagnostics.Explain(err, ""))
-			}
-		}
+
+	needed, preferred := neededElections(topics)
+	if len(preferred) > 0 {
+		p.report("Electing the preferred leaders of %s", display.Count(len(preferred), "partition"))
 	}
-	if count > 0 {
-		p.report("Waiting until all brokers show the leaders of %s", display.Count(count, "partition"))
-		run.Kafka.AwaitPreferredLeaders(ctx, elected)
+	elections, err := reassign.Elect(ctx, run.Kafka, needed)
+	elected := display.Count(elections.Count, "partition")
+	if err != nil {
+		diags.AddError(electLeadersFailure, fmt.Sprintf("%s Kafka has already elected the leaders of %s.", diagnostics.Explain(err, ""), elected))
+		return diags
 	}
-	p.report("Elected the preferred leaders of %s", display.Count(count, "partition"))
-	diags.Append(unavailableLeaders(unavailable)...)
-	return diags
+
+	if elections.Count > 0 {
+		p.report("Waiting until all brokers show the leaders of %s", elected)
+		run.Kafka.AwaitPreferredLeaders(ctx, elections.Elected)
+	}
+	p.report("Elected the preferred leaders of %s", elected)
+	return append(diags, rejectedLeaders(elections.Rejected, preferred)...)
 }
 
-// neededElections returns the partitions that their preferred leader does not lead.
-func neededElections(topics []kafkaapi.TopicDescription) []election {
-	var needed []election
+// partition is one partition of a topic.
+type partition struct {
+	topic  string
+	number int32
+}
+
+// neededElections returns the partitions that their preferred leader does not lead, and that leader of each.
+func neededElections(topics []kafkaapi.TopicDescription) (kafkaapi.TopicPartitions, map[partition]int32) {
+	needed, preferred := kafkaapi.TopicPartitions{}, map[partition]int32{}
 	for _, d := range topics {
 		for _, p := range d.Partitions {
 			if p.Leader != p.PreferredLeader() {
-				needed = append(needed, election{d.Name, p.Partition, p.PreferredLeader()})
+				needed[d.Name] = append(needed[d.Name], p.Partition)
+				preferred[partition{d.Name, p.Partition}] = p.PreferredLeader()
 			}
 		}
 	}
-	return needed
+	return needed, preferred
 }
 
-func partitionsOf(elections []election) kafkaapi.TopicPartitions {
-	of := kafkaapi.TopicPartitions{}
-	for _, e := range elections {
-		of[e.topic] = append(of[e.topic], e.partition)
-	}
-	return of
-}
-
-// unavailableLeaders returns a warning for each broker that cannot lead partitions.
-func unavailableLeaders(elections []election) diag.Diagnostics {
+// rejectedLeaders returns a warning for each broker that cannot lead partitions, and an error for other rejections.
+func rejectedLeaders(rejected []reassign.RejectedElection, preferred map[partition]int32) (diags diag.Diagnostics) {
 	partitions := map[int32][]string{}
-	for _, e := range elections {
-		partitions[e.preferred] = append(partitions[e.preferred], e.String())
+	for _, r := range rejected {
+		if broker := preferred[partition{r.Topic, r.Partition}]; errors.Is(r.Err, kafkaapi.ErrPreferredLeaderNotAvailable) {
+			partitions[broker] = append(partitions[broker], r.String())
+		} else {
+			diags.AddError(fmt.Sprintf("Cannot elect the leader of partition %s", r), diagnostics.Explain(r.Err, ""))
+		}
 	}
-	var diags diag.Diagnostics
+
 	for _, broker := range slices.Sorted(maps.Keys(partitions)) {
 		diags.AddWarning(fmt.Sprintf("Broker %d cannot lead its partitions", broker),
 			fmt.Sprintf("It is the preferred leader of %s: %s. But it is down, or its replicas are not in sync, for example during a reassignment. "+

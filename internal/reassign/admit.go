@@ -89,7 +89,7 @@ func brokersToAsk(candidates, inProgress []*task) map[int32]bool {
 
 // needsSpaceOn returns the brokers whose disk space is checked for a task.
 func (t *task) needsSpaceOn() []int32 {
-	if t.job.AnyDisk {
+	if t.ceiling == Unchecked {
 		return nil
 	}
 	return t.Adding()
@@ -99,37 +99,63 @@ func (t *task) needsSpaceOn() []int32 {
 type admission struct {
 	*loop
 	facts facts
-	space *Space
+	// running are the tasks in progress. waiting are not submitted yet, and no other tool holds them up.
+	running, waiting []*task
+	space            *space
+	queues           queues
 	// unsized are the brokers that receive a replica of unknown size.
 	unsized map[int32]bool
-	// mayFree are the brokers whose free space may grow when reassignments end.
-	mayFree map[int32]bool
 }
 
 // newAdmission reserves the space that reassignments in progress still need. A replica that stays where it
-// is needs no more, however large it is. A stalled reassignment frees none.
+// is needs no more, however large it is.
 func (l *loop) newAdmission(f facts, inProgress []*task) *admission {
-	a := &admission{loop: l, facts: f, space: f.Space(), unsized: map[int32]bool{}, mayFree: map[int32]bool{}}
+	a := &admission{loop: l, facts: f, running: inProgress, space: f.newSpace(), unsized: map[int32]bool{}}
+	a.waiting = slices.DeleteFunc(l.tasksIn(waiting), l.isMovedElsewhere)
+	for _, t := range a.waiting {
+		t.measureSize(f.LogDirs)
+	}
 	for _, t := range inProgress {
 		t.measureSize(f.LogDirs)
+		a.reserve(t.transfer())
+		for _, id := range t.Adding() {
+			if f.silent[t.seen.Leader] != nil && f.sizeOf(t) < 0 && t.stalled == "" {
+				a.unsized[id] = true
+			}
+		}
+	}
+	for _, t := range l.expected {
 		a.reserve(t)
 	}
+
+	a.queues = newQueues(a.space, a.waiting)
 	return a
 }
 
-func (a *admission) reserve(t *task) {
+func (a *admission) reserve(t Transfer) {
 	for _, id := range t.Adding() {
-		a.space.Reserve(t.on(id), t.size)
-		if a.facts.silent[t.seen.Leader] != nil && a.facts.sizeOf(t) < 0 && t.stalled == "" {
-			a.unsized[id] = true
-		}
+		a.space.reserve(t.on(id), t.Size)
 	}
 	for _, id := range t.Removing() {
-		a.space.Leave(t.on(id))
+		a.space.leave(t.on(id))
 	}
-	for _, id := range slices.Concat(t.From, t.To) {
-		a.mayFree[id] = a.mayFree[id] || t.stalled == ""
+}
+
+// admit returns the tasks that may start now. It rejects those that never may.
+func (a *admission) admit(tasks []*task, now time.Time) (admitted []*task) {
+	for _, t := range tasks {
+		if !a.ready(t, now) {
+			continue
+		}
+
+		if hasRoom, reason := a.hasRoom(t, now); hasRoom {
+			admitted = append(admitted, t)
+		} else if reason != nil {
+			a.refuse(t, reason)
+			a.pause = firstPoll // the next task of its queue can follow
+		}
 	}
+	return admitted
 }
 
 // hold is the memory of a waiting task that could start but for the state of the cluster.
@@ -152,7 +178,6 @@ func (t *task) heldFor(reason error, now time.Time) time.Duration {
 // check of disk space needs. If not, the task waits, because a broker may be restarting or a replica may have
 // fallen behind for a moment. After Settings.StallTimeout it is rejected.
 func (a *admission) ready(t *task, now time.Time) bool {
-	t.measureSize(a.facts.LogDirs)
 	if a.isMoving(t) {
 		return true // Kafka has this reassignment already, so submitting it changes nothing
 	}
@@ -176,22 +201,27 @@ func (a *admission) ready(t *task, now time.Time) bool {
 func (a *admission) obstacle(t *task) error {
 	if !t.job.AnyHealth {
 		if problem := HealthProblem(a.facts.health, a.states[t.Topic], t.seen, t.To); problem != "" {
-			return fmt.Errorf("%s. Nothing was submitted. Repair the replica or plan again without it, or add %s to skip_checks",
-				problem, CheckUnhealthyReplica)
+			return &ObstacleError{Check: CheckUnhealthyReplica, problem: problem, remedy: "Repair the replica or plan again without it"}
 		}
 	}
 
 	for _, id := range t.Adding() {
 		if !t.job.AnyBroker && a.facts.alive != nil && !a.facts.alive[id] {
-			return fmt.Errorf("broker %d is down and cannot receive a replica. Nothing was submitted. "+
-				"Start it or choose another broker, or add offline_broker to skip_checks", id)
+			return &ObstacleError{
+				Check:   CheckOfflineBroker,
+				problem: fmt.Sprintf("broker %d is down and cannot receive a replica", id),
+				remedy:  "Start it or choose another broker",
+			}
 		}
 	}
 
 	for _, id := range t.needsSpaceOn() {
 		if _, known := a.facts.disks[id]; known && t.seen.Leader >= 0 && a.facts.sizeOf(t) < 0 {
-			return fmt.Errorf("no broker reports its size, so it may not fit on broker %d. Nothing was submitted. "+
-				"Check broker %d, or add disk_space to skip_checks", id, t.seen.Leader)
+			return &ObstacleError{
+				Check:   CheckDiskSpace,
+				problem: fmt.Sprintf("no broker reports its size, so it may not fit on broker %d", id),
+				remedy:  fmt.Sprintf("Check broker %d", t.seen.Leader),
+			}
 		}
 	}
 	return nil
@@ -209,54 +239,3 @@ func (a *admission) unanswered(t *task) error {
 
 // errUnanswered delays a task, and is never the reason to reject it.
 var errUnanswered = errors.New("a broker has not answered DescribeLogDirs")
-
-// shortage returns why the new replicas of a task do not fit next to the reserved ones, and on which
-// broker. The reason is "" if they fit.
-func (a *admission) shortage(t *task) (broker int32, reason string) {
-	if a.isMoving(t) {
-		return -1, ""
-	}
-	for _, id := range t.needsSpaceOn() {
-		if reason := a.space.Shortage(id, max(t.size, 0)); reason != "" {
-			return id, reason
-		}
-	}
-	return -1, ""
-}
-
-// fits reports whether the disks have room for a task.
-func (a *admission) fits(t *task) bool {
-	_, reason := a.shortage(t)
-	return reason == ""
-}
-
-// reserveAll reserves space for one task after the other, and returns those that have got it.
-func (a *admission) reserveAll(tasks []*task) (reserved []*task) {
-	for _, t := range tasks {
-		if a.fits(t) {
-			a.reserve(t)
-			reserved = append(reserved, t)
-		}
-	}
-	return reserved
-}
-
-// refuseTooLarge rejects tasks that do not fit, unless another reassignment may still free space on the broker.
-func (a *admission) refuseTooLarge(tasks []*task) {
-	if len(tasks) == 0 {
-		return
-	}
-	if slices.Contains(slices.Collect(maps.Values(a.mayFree)), true) { // waiting tasks will get their turn
-		for _, t := range a.tasksIn(waiting) {
-			for _, id := range t.Removing() {
-				a.mayFree[id] = true
-			}
-		}
-	}
-
-	for _, t := range tasks {
-		if id, reason := a.shortage(t); reason != "" && !a.mayFree[id] {
-			a.refuse(t, fmt.Errorf("%s; nothing was submitted for this partition. Free disk space, or add disk_space to skip_checks", reason))
-		}
-	}
-}

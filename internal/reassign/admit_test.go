@@ -68,7 +68,8 @@ func TestUnsafeMoveIsNotSubmitted(t *testing.T) {
 				t.Errorf("%s: %v, submitted %v", name, err, kafka.submitted)
 			}
 			for _, text := range c.says {
-				if got := o.Rejected.Error(); !strings.Contains(got, text) || !strings.Contains(got, "partitions [0]") {
+				obstacle, _ := errors.AsType[*ObstacleError](o.Rejected)
+				if got := o.Rejected.Error() + string(obstacle.Check); !strings.Contains(got, text) || !strings.Contains(got, "partitions [0]") {
 					t.Errorf("%s: %q does not say %q", name, got, text)
 				}
 			}

@@ -161,6 +161,18 @@ func (l *loop) cannotCancel(t *task, health kafkaapi.Health) string {
 		return fmt.Sprintf("another tool is moving it to the replicas %s", display.IDs(move.Target()))
 	}
 
+	return t.needsNewReplicas(health)
+}
+
+// CancelProblem returns why a job with CancelNow and KeepHealthy would not cancel the reassignment of a
+// partition, or "" if it would.
+func CancelProblem(health kafkaapi.Health, move Move, p kafkaapi.PartitionDescription) string {
+	t := task{Move: move, seen: p, job: &activeJob{Job: Job{CancelNow: true, KeepHealthy: true}}}
+	return t.needsNewReplicas(health)
+}
+
+// needsNewReplicas is losesReplicas with the reason for each former replica that is not healthy.
+func (t *task) needsNewReplicas(health kafkaapi.Health) string {
 	healthy := map[int32]bool{}
 	for _, id := range t.seen.Replicas {
 		healthy[id] = health.Of(t.Topic, t.seen, id) == kafkaapi.Healthy

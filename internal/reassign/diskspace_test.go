@@ -10,6 +10,13 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
+func textOf(s *Shortage) string {
+	if s == nil {
+		return ""
+	}
+	return s.String()
+}
+
 // Each volume needs room for the largest replicas that Kafka may put there.
 func TestMissingDiskSpaceIsReported(t *testing.T) {
 	type dirs = []kafkaapi.LogDir
@@ -47,12 +54,13 @@ func TestMissingDiskSpaceIsReported(t *testing.T) {
 		"more than the rest":    {dirs{begun}, []int64{80, 51}, "101 B are to be copied"},
 		"a copy on another one": {dirs{begun, dir("/b", 60, 0)}, []int64{130, 60}, ""},
 	} {
-		space := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: c.dirs}}).Space()
-		for p, size := range c.sizes {
-			space.Reserve(kafkaapi.Replica{Topic: "orders", Partition: int32(p), Broker: 1}, size)
+		space := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: c.dirs}}).newSpace()
+		last := len(c.sizes) - 1
+		for p, size := range c.sizes[:last] {
+			space.reserve(kafkaapi.Replica{Topic: "orders", Partition: int32(p), Broker: 1}, size)
 		}
 
-		if got := space.Shortage(1); (got == "") != (c.says == "") || !strings.Contains(got, c.says) {
+		if got := textOf(space.shortage(1, UpToFull, c.sizes[last])); (got == "") != (c.says == "") || !strings.Contains(got, c.says) {
 			t.Errorf("%s: %q, want %q", name, got, c.says)
 		}
 	}
@@ -60,13 +68,13 @@ func TestMissingDiskSpaceIsReported(t *testing.T) {
 
 func TestRemovedReplicaCanChangeTheDirectory(t *testing.T) {
 	full := kafkaapi.LogDir{Path: "/a", UsableBytes: 30, Sizes: map[string]map[int32]int64{"orders": {0: 1}}}
-	space := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{full, {UsableBytes: 900}}}}).Space()
-	if got := space.Shortage(1, 57); got != "" {
+	space := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{full, {UsableBytes: 900}}}}).newSpace()
+	if got := textOf(space.shortage(1, UpToFull, 57)); got != "" {
 		t.Errorf("Before the removal: %s", got)
 	}
 
-	space.Leave(replicaOn(1))
-	if got := space.Shortage(1, 57); !strings.Contains(got, "left in /a") {
+	space.leave(replicaOn(1))
+	if got := textOf(space.shortage(1, UpToFull, 57)); !strings.Contains(got, "left in /a") {
 		t.Errorf("During the removal: %q", got)
 	}
 }

@@ -9,11 +9,15 @@
 //	task.go       the reassignment of one partition, and when it is done
 //	submit.go     the steps of a submission: select, check, throttle, submit
 //	schedule.go   which reassignments may start now, by the limit of each broker
-//	admit.go      the last check before a submission: health, live brokers, disk space
+//	admit.go      the last check before a submission: health and live brokers; obstacle.go has its error
+//	room.go       which copies wait for disk space, and when freed space has arrived
+//	preview.go    what moves cost and whether they fit, for the plans of all resources
+//	sequence.go   the order in which moves fit on the disks, for the preview and the executor
 //	health.go     whether a move costs a good copy or cannot complete, for the plan and the executor
 //	logdirs.go    the log directories of brokers, and the sizes of replicas
 //	diskspace.go  whether new replicas fit into the directories that Kafka will choose
 //	cancel.go     the only way to cancel a reassignment, without losing data
+//	elect.go      the only way to elect leaders
 //	progress.go   how far the copies are
 //	stall.go      when a reassignment has stalled; stallreason.go says why
 //	throttle/     replication throttles, which are configs of topics and brokers

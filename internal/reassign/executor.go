@@ -86,6 +86,8 @@ type Job struct {
 	// Creates is true for a resource without state. If an earlier create was interrupted, it could note
 	// no rates, so the executor takes the throttle on the topic for that of the resource.
 	Creates bool
+	// Optional are the partitions whose copies must stay below FillLimit.
+	Optional map[int32]bool
 	// AnyDisk submits moves even if a broker lacks the disk space.
 	AnyDisk bool
 	// AnyHealth submits moves even if they lose healthy replicas or cannot complete, see HealthProblem.
@@ -134,21 +136,30 @@ type Executor struct {
 	// newJobs are those that the loop has not seen yet. looping: it runs.
 	newJobs []*activeJob
 	looping bool
+	// others are the copies of other tools that Expect has named.
+	others []Transfer
 	// wake ends the pause between two rounds of the loop.
 	wake chan struct{}
 
 	// Only the loop uses these. detached are reassignments in progress whose jobs have returned.
-	// outages are older than the loop, and so are the brokers that were last seen alive.
-	detached []*task
-	outages  outages
-	alive    map[int32]bool
+	// outages and deletions are older than the loop, and so are the brokers that were last seen alive.
+	detached  []*task
+	outages   outages
+	deletions map[int32]*deletions
+	alive     map[int32]bool
 }
 
 // New returns an executor. Settings that are zero get their defaults.
 func New(kafka Kafka, settings Settings) *Executor {
 	settings.MaxMovesPerBroker = cmp.Or(settings.MaxMovesPerBroker, DefaultMaxMovesPerBroker)
 	settings.StallTimeout = cmp.Or(settings.StallTimeout, DefaultStallTimeout)
-	return &Executor{kafka: kafka, settings: settings, throttler: throttle.New(kafka, settings.ThrottleBytesPerSecond), wake: make(chan struct{}, 1)}
+	return &Executor{
+		kafka:     kafka,
+		settings:  settings,
+		throttler: throttle.New(kafka, settings.ThrottleBytesPerSecond),
+		wake:      make(chan struct{}, 1),
+		deletions: map[int32]*deletions{},
+	}
 }
 
 // Run runs a job and returns when all its partitions are done, rejected or given up. The error says
@@ -156,19 +167,47 @@ func New(kafka Kafka, settings Settings) *Executor {
 // the cluster, or that another tool has moved a partition. Partitions that the brokers reject are in the outcome, not
 // in the error. After an interrupt Run needs some seconds to clean up.
 func (e *Executor) Run(ctx context.Context, job Job) (Outcome, error) {
-	j := newActiveJob(ctx, job)
+	return e.Start(ctx, job)[0].Wait()
+}
+
+// Start begins jobs together, so that the moves of one can wait for the space that those of another free.
+func (e *Executor) Start(ctx context.Context, jobs ...Job) []Started {
+	started := make([]Started, 0, len(jobs))
 	e.mu.Lock()
-	e.newJobs = append(e.newJobs, j)
-	start := !e.looping
+	for _, job := range jobs {
+		j := newActiveJob(ctx, job)
+		e.newJobs, started = append(e.newJobs, j), append(started, Started{executor: e, job: j})
+	}
+	startsLoop := !e.looping
 	e.looping = true
 	e.mu.Unlock()
-	if start {
+
+	if startsLoop {
 		go newLoop(e).run(context.WithoutCancel(ctx))
 	}
 	e.wakeUp()
-	defer context.AfterFunc(ctx, e.wakeUp)()
-	<-j.done
-	return j.outcome, j.err
+	return started
+}
+
+// Started is a job that an executor has accepted.
+type Started struct {
+	executor *Executor
+	job      *activeJob
+}
+
+// Wait returns the result of the job when it has ended, as Run does.
+func (s Started) Wait() (Outcome, error) {
+	defer context.AfterFunc(s.job.ctx, s.executor.wakeUp)()
+	<-s.job.done
+	return s.job.outcome, s.job.err
+}
+
+// Expect makes later jobs leave the disk space that reassignments of other tools still need. The executor
+// does not follow these, and leaves their throttle as it is.
+func (e *Executor) Expect(others []Transfer) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.others = others
 }
 
 func (e *Executor) wakeUp() {
@@ -182,6 +221,19 @@ func (e *Executor) wakeUp() {
 type StalledError struct{ Reasons map[int32]string }
 
 func (e *StalledError) Error() string { return byReason(e.Reasons) }
+
+// StopText returns sentences about a stall, an interrupt or a timeout, and "" for other errors of a job.
+func StopText(err error) string {
+	switch _, isStalled := errors.AsType[*StalledError](err); {
+	case isStalled:
+		return "The reassignment has stalled. " + display.Sentence(display.Capitalize(err.Error()))
+	case errors.Is(err, context.Canceled):
+		return "The apply was interrupted."
+	case errors.Is(err, context.DeadlineExceeded):
+		return "Timed out (see the timeouts block)."
+	}
+	return ""
+}
 
 // NotCancelledError reports reassignments that could not be cancelled and go on, with the reason
 // for each partition.

@@ -12,9 +12,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
-// CheckUnhealthyReplica is the name of the rule of HealthProblem in skip_checks.
-const CheckUnhealthyReplica = "unhealthy_replica"
-
 // CopiesOf returns the replicas of a partition of the topic, with their health.
 func CopiesOf(health kafkaapi.Health, topic kafkaapi.TopicState, p kafkaapi.PartitionDescription) placement.Copies {
 	copies := placement.Copies{Replicas: p.Replicas, Adding: topic.Moving[p.Partition].Adding}

@@ -3,6 +3,7 @@
 package reassign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,9 +26,9 @@ type LogDirs struct {
 type disk struct {
 	dirs    []logDir
 	volumes []volume
-	// largest, smallest and all are the free space of the volumes that take new replicas: of the
-	// emptiest, of the fullest, and of all of them together.
-	largest, smallest, all int64
+	// largest and all are the free space of the volumes that take new replicas: of the emptiest, and
+	// of all of them together.
+	largest, all int64
 }
 
 type logDir struct {
@@ -95,7 +96,7 @@ func diskOf(dirs []kafkaapi.LogDir) (d disk, takesReplicas bool) {
 	if len(free) == 0 {
 		return d, false
 	}
-	d.largest, d.smallest = slices.Max(free), slices.Min(free)
+	d.largest = slices.Max(free)
 	return d, true
 }
 
@@ -114,6 +115,54 @@ func (d disk) dirOf(r kafkaapi.Replica) int {
 		return has
 	})
 }
+
+// unlisted returns the bytes in use that the sizes of the replicas do not explain.
+func (d disk) unlisted() (bytes int64) {
+	for _, v := range d.volumes {
+		bytes += v.total - v.free
+	}
+	for _, dir := range d.dirs {
+		bytes -= dir.Size()
+	}
+	return bytes
+}
+
+// Capacity returns the bytes of the volumes that online directories are on, each counted once.
+func Capacity(dirs []kafkaapi.LogDir) (bytes int64) {
+	d, _ := diskOf(dirs)
+	for _, v := range d.volumes {
+		bytes += v.total
+	}
+	return bytes
+}
+
+// Room returns the bytes that the volumes of a broker can take together below a ceiling. They are
+// negative if all volumes are above it. Kafka's choice of directories may allow less, which only
+// NewPreview knows.
+func (l LogDirs) Room(broker int32, ceiling Ceiling) (bytes int64, isKnown bool) {
+	d, isKnown := l.disks[broker]
+	var below, above int64
+	for _, v := range d.volumes {
+		if len(v.open) > 0 {
+			below, above = below+max(v.below(ceiling), 0), above+min(v.below(ceiling), 0)
+		}
+	}
+	return cmp.Or(below, above), isKnown
+}
+
+// Fullest returns the paths of the directories on the fullest volume of a broker that takes new replicas.
+func (l LogDirs) Fullest(broker int32) (paths string) {
+	most := -1.0
+	for _, v := range l.disks[broker].volumes {
+		if len(v.open) > 0 && v.percent(0) > most {
+			paths, most = v.paths(), v.percent(0)
+		}
+	}
+	return paths
+}
+
+// missing returns the bytes that a new replica lacks of a size.
+func (l LogDirs) missing(r kafkaapi.Replica, size int64) int64 { return max(size-l.sizes[r], 0) }
 
 // Sizes returns how large the largest replica of each partition of a topic is, or -1 if no broker
 // reported one.

@@ -50,6 +50,9 @@ type loop struct {
 	lastRead    time.Time
 	failedReads int
 	meter       meter
+	// expected are the copies of other tools. lacksTurns: the order of the waiting tasks is not final.
+	expected   []Transfer
+	lacksTurns bool
 	// releasable: something has ended since unneeded throttles were last removed.
 	releasable bool
 	// warnings are for the next job that returns.
@@ -88,6 +91,7 @@ func (l *loop) acceptJobs() bool {
 	l.mu.Lock()
 	if len(l.newJobs) > 0 {
 		l.pause, l.lastRead, l.failedReads = firstPoll, time.Now(), 0
+		l.expected = l.others
 	}
 	l.jobs, l.newJobs = append(l.jobs, l.newJobs...), nil
 	return true
@@ -228,6 +232,9 @@ func (l *loop) updateTasks(j *activeJob, now time.Time) (err error) {
 	for _, t := range j.tasks {
 		over, diverged := t.update(j.seen, now)
 		err = cmp.Or(err, diverged)
+		if over && t.stage == finished {
+			l.noteEnd(t, now)
+		}
 		if over {
 			l.releasable = true
 		} else if t.stage == inFlight && t.confirmations > 0 {
@@ -257,7 +264,12 @@ func (l *loop) updateDetached(now time.Time) {
 		}
 		_, _ = t.update(state, now) // only its stalls matter
 		t.judgeStall(now, l.meter.last, l.settings)
-		return positionOf(state, t.Partition, t.To) != moving
+
+		position := positionOf(state, t.Partition, t.To)
+		if position == arrived {
+			l.noteEnd(t, now)
+		}
+		return position != moving
 	})
 }
 
@@ -277,6 +289,7 @@ func (l *loop) prepare(round context.Context, ended map[*activeJob]error) (f fac
 			Topic:   j.Topic,
 			Noted:   j.Throttle,
 			Resumes: j.Creates || len(j.Moves) > 0,
+			Moves:   movesOf(j.tasks),
 			Moving:  func(p int32) bool { _, moves := j.seen.Moving[p]; return moves },
 		})
 		if _, ends := ended[j]; !ends {
@@ -287,13 +300,18 @@ func (l *loop) prepare(round context.Context, ended map[*activeJob]error) (f fac
 		return f
 	}
 
+	// New moves change the order of all that wait.
 	brokers := brokersToAsk(first, l.inProgress())
+	if len(brokers) > 0 {
+		brokers, l.lacksTurns = brokersToAsk(l.tasksIn(waiting), l.inProgress()), true
+	}
 	var reading sync.WaitGroup
 	reading.Go(func() { f = readFacts(round, l.kafka, brokers, readTimeout) })
 	l.warnings = append(l.warnings, l.throttler.TakeOver(round, earlier)...)
 	l.releasable = true
 	reading.Wait()
 
+	l.noteDisks(f)
 	for _, t := range first {
 		t.measureSize(f.LogDirs)
 	}

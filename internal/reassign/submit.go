@@ -53,26 +53,20 @@ func (l *loop) next(round context.Context, f facts) ([]*task, facts) {
 		return nil, f
 	}
 
-	if brokers := brokersToAsk(candidates, inProgress); !f.covers(brokers) {
+	judged := candidates
+	if l.lacksTurns {
+		judged = l.tasksIn(waiting)
+	}
+	if brokers := brokersToAsk(judged, inProgress); !f.covers(brokers) {
 		f = readFacts(round, l.kafka, brokers, readTimeout)
 	}
 	l.noteAlive(f.alive)
-
-	a, now := l.newAdmission(f, inProgress), time.Now()
-	var admitted, tooLarge []*task
-	for _, t := range candidates {
-		switch {
-		case !a.ready(t, now):
-		case a.fits(t):
-			admitted = append(admitted, t)
-		default:
-			tooLarge = append(tooLarge, t)
-		}
+	l.noteDisks(f)
+	if l.lacksTurns {
+		l.giveTurns(f, judged, inProgress)
 	}
 
-	batch := a.reserveAll(slots.take(admitted))
-	a.refuseTooLarge(tooLarge)
-	return batch, f
+	return slots.take(l.newAdmission(f, inProgress).admit(candidates, time.Now())), f
 }
 
 // candidates returns the waiting tasks for which their brokers have room under the limit. It rejects those that
@@ -101,30 +95,29 @@ func (l *loop) checkAgain(round context.Context, batch []*task, f facts) []*task
 	}
 	l.readAgain(round, batch)
 
-	a, now := l.newAdmission(f, inProgress), time.Now()
-	var admitted []*task
+	var unchanged []*task
 	for _, t := range batch {
 		state := l.states[t.Topic]
 		seen := state.Partition(t.Partition)
 		isSame := state.ID == t.job.seen.ID && (l.isMoving(t) || slices.Equal(seen.Replicas, t.seen.Replicas))
-		if !isSame || !l.isUndisturbed(t) || t.job.ctx.Err() != nil {
-			continue
-		}
-
-		t.seen = seen
-		if a.ready(t, now) {
-			admitted = append(admitted, t)
+		if isSame && l.isUndisturbed(t) && t.job.ctx.Err() == nil {
+			t.seen = seen
+			unchanged = append(unchanged, t)
 		}
 	}
-	return a.reserveAll(admitted)
+	return l.newAdmission(f, inProgress).admit(unchanged, time.Now())
 }
 
 // isUndisturbed reports whether the last poll shows that no other tool is moving the partition to other
 // replicas, or has moved it. Submitting over a reassignment in progress makes Kafka 4.3 and 4.4 get stuck.
 func (l *loop) isUndisturbed(t *task) bool {
-	state := l.states[t.Topic]
-	move, inProgress := state.Moving[t.Partition]
-	return readError(state) == nil && t.confirmations == 0 && (!inProgress || slices.Equal(move.Target(), t.To))
+	return readError(l.states[t.Topic]) == nil && t.confirmations == 0 && !l.isMovedElsewhere(t)
+}
+
+// isMovedElsewhere reports whether the last poll shows a reassignment of the partition to other replicas.
+func (l *loop) isMovedElsewhere(t *task) bool {
+	move, inProgress := l.states[t.Topic].Moving[t.Partition]
+	return inProgress && !slices.Equal(move.Target(), t.To)
 }
 
 // isMoving reports whether the last poll shows a reassignment of the partition.

@@ -46,6 +46,11 @@ func newActiveJob(ctx context.Context, job Job) *activeJob {
 		if m.InFlight {
 			t.stage = inFlight
 		}
+		if job.AnyDisk {
+			t.ceiling = Unchecked
+		} else if job.Optional[m.Partition] {
+			t.ceiling = UpToLimit
+		}
 		j.tasks = append(j.tasks, t)
 	}
 	return j
@@ -112,7 +117,10 @@ type task struct {
 	confirmations int
 	lastOnCourse  time.Time
 	// size is that of one replica when it was last known, -1 if it never was.
-	size int64
+	size    int64
+	ceiling Ceiling
+	// turn is its place in the order in which the waiting tasks fit on the disks.
+	turn int
 	hold hold
 	// seen is the partition as the last poll showed it.
 	seen  kafkaapi.PartitionDescription

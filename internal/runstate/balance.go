@@ -26,8 +26,22 @@ type Keep struct {
 
 // balanceClaim is a planned kafka_cluster_balance.
 type balanceClaim struct {
+	owner  Owner
+	keep   Keep
+	closed ClosedBrokers
+}
+
+// ClosedBrokers has the known IDs of three attributes of a kafka_cluster_balance.
+type ClosedBrokers struct{ ToEmpty, Cordoned, Demoted []int32 }
+
+// Gains are the brokers that a change of a topic gives a replica, and those that it makes preferred leaders.
+type Gains struct{ Replicas, Leaders []int32 }
+
+// gainsClaim is a planned resource that changes the replicas of a topic.
+type gainsClaim struct {
 	owner Owner
-	keep  Keep
+	topic string
+	Gains
 }
 
 // brokersClaim is a planned resource that declares the brokers of a topic.
@@ -38,11 +52,18 @@ type brokersClaim struct {
 
 // ClaimBalance records a planned kafka_cluster_balance. It returns an error if the plan has another one, or if a
 // resource that was planned earlier declares the brokers of a topic that keep does not match. ClaimBrokers reports
-// those that are planned later.
-func (r *Run) ClaimBalance(owner Owner, keep Keep) diag.Diagnostics {
+// those that are planned later. The same holds for the warnings of ClaimGains.
+func (r *Run) ClaimBalance(owner Owner, keep Keep, closed ClosedBrokers) diag.Diagnostics {
 	var topics []string
+	var warnings diag.Diagnostics
 	r.change(BalanceKey{}, func(m *Managed) {
-		m.balances = append(m.balances, balanceClaim{owner, keep})
+		m.balances = append(m.balances, balanceClaim{owner, keep, closed})
+
+		for _, claim := range m.gains {
+			if !r.Command.isDiscarded(claim.owner) {
+				warnings.Append(claim.conflicts(closed)...)
+			}
+		}
 
 		for _, claim := range m.withBrokers {
 			if !r.Command.isDiscarded(claim.owner) && !keep.Patterns.Match(claim.topic) {
@@ -51,7 +72,42 @@ func (r *Run) ClaimBalance(owner Owner, keep Keep) diag.Diagnostics {
 		}
 	})
 
-	return append(r.Claim(BalanceKey{}, owner), notKept(topics, keep)...)
+	return slices.Concat(r.Claim(BalanceKey{}, owner), notKept(topics, keep), warnings)
+}
+
+// ClaimGains records the brokers that a planned resource gives replicas and leaders of a topic. It returns a warning
+// if a kafka_cluster_balance that was planned earlier keeps them from these brokers.
+func (r *Run) ClaimGains(topic string, owner Owner, gains Gains) (diags diag.Diagnostics) {
+	claim := gainsClaim{owner, topic, gains}
+	r.change(BalanceKey{}, func(m *Managed) {
+		m.gains = append(m.gains, claim)
+
+		for _, balance := range m.balances {
+			if !r.Command.isDiscarded(balance.owner) {
+				diags.Append(claim.conflicts(balance.closed)...)
+			}
+		}
+	})
+	return diags
+}
+
+// conflicts returns a warning for each attribute of the balance that the gains go against.
+func (c gainsClaim) conflicts(closed ClosedBrokers) (diags diag.Diagnostics) {
+	check := func(attribute, gain string, listed, gaining []int32) {
+		both := slices.DeleteFunc(slices.Clone(gaining), func(id int32) bool { return !slices.Contains(listed, id) })
+		if len(both) == 0 {
+			return
+		}
+		diags.AddWarning(fmt.Sprintf("A topic gets %s against %s of the balance", gain, attribute), fmt.Sprintf(
+			"Topic %q gets %s on brokers %s, which are in %s of kafka_cluster_balance. "+
+				"Make this change when they are no longer listed there, or leave them out of the topic's placement or assignment.",
+			c.topic, gain, display.IDs(both), attribute))
+	}
+
+	check("brokers_to_empty", "replicas", closed.ToEmpty, c.Replicas)
+	check("cordoned", "replicas", closed.Cordoned, c.Replicas)
+	check("demoted", "leaders", closed.Demoted, c.Leaders)
+	return diags
 }
 
 // ClaimBrokers records that a planned resource declares assignment or placement for a topic. It returns an error if

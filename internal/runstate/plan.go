@@ -3,8 +3,11 @@
 package runstate
 
 import (
+	"sync/atomic"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
@@ -14,6 +17,10 @@ import (
 type Plan struct {
 	// Topics has the names that kafka_topic resources give up and declare.
 	Topics PlannedTopics
+	// Copies has the bytes that changes of replicas copy.
+	Copies PlannedCopies
+	// Balance is the cluster as the refresh of kafka_cluster_balance has read it, nil without a refresh.
+	Balance atomic.Pointer[overview.Snapshot]
 
 	// Quotas has all quotas of the cluster.
 	Quotas lazy.Cell[map[kafkaapi.QuotaEntity]kafkaapi.Quotas]

@@ -47,9 +47,10 @@ type Managed struct {
 	holders []Owner
 	// refreshed are the types of the refreshed resources that have it in state.
 	refreshed []string
-	// balances and withBrokers are the claims of BalanceKey.
+	// balances, withBrokers and gains are the claims of BalanceKey.
 	balances    []balanceClaim
 	withBrokers []brokersClaim
+	gains       []gainsClaim
 	// isRebalanced: kafka_cluster_balance has moved the replicas of an AssignmentKey.
 	isRebalanced bool
 	// writing is full while a resource writes to it.

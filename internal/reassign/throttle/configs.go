@@ -339,25 +339,40 @@ type Limits struct {
 	Others bool
 }
 
+// EarlierApply has the signs of an earlier apply whose rates may still be set.
+type EarlierApply struct {
+	// Noted are the rates that it has noted, nil for none.
+	Noted Rates
+	// Resumed are the brokers of reassignments that it began. So are those in the throttled replicas of Topics.
+	Resumed []int32
+	Topics  []string
+	// Moves are the reassignments that the next apply waits for.
+	Moves []Move
+}
+
 // ReadLimits returns, before anything is written, the limits that brokers will have under a
-// throttle of so many bytes per second. noted comes from the last apply, resumed are brokers of
-// reassignments that an earlier apply began. So are those in the throttled replicas of the topics, which
-// it reads only if a broker has another rate. Brokers that do not respond are left out.
-func ReadLimits(
-	ctx context.Context, kafka Kafka, brokers []int32, bytesPerSecond int64, noted Rates, resumed []int32, topics ...string,
-) map[int32]Limits {
+// throttle of so many bytes per second. It reads more than their rates only if a broker has another
+// one. Brokers that do not respond are left out.
+func ReadLimits(ctx context.Context, kafka Kafka, brokers []int32, bytesPerSecond int64, earlier EarlierApply) map[int32]Limits {
 	found, errs := readRates(ctx, kafka, brokers)
 	differs := func(r rate) bool { return r.set && r.value != bytesPerSecond }
-	if noted == nil && len(topics) > 0 && slices.ContainsFunc(found, func(r [sides]rate) bool { return slices.ContainsFunc(r[:], differs) }) {
-		for _, l := range readLists(ctx, kafka, topics, nil) {
-			resumed = slices.Concat(resumed, l.brokers())
+
+	resumed := map[int32]bool{}
+	if earlier.Noted == nil && slices.ContainsFunc(found, func(r [sides]rate) bool { return slices.ContainsFunc(r[:], differs) }) {
+		ids := earlier.Resumed
+		for _, l := range readLists(ctx, kafka, earlier.Topics, nil) {
+			ids = slices.Concat(ids, l.brokers())
 		}
+		for _, id := range ids {
+			resumed[id] = true
+		}
+		New(kafka, bytesPerSecond).leaveRatesOfOthers(ctx, resumed, brokers, found, earlier.Moves)
 	}
 
 	limits := map[int32]Limits{}
 	for i, id := range brokers {
 		if errs[i] == nil {
-			limits[id] = limitsOf(found[i], bytesPerSecond, noted[id], noted == nil && slices.Contains(resumed, id))
+			limits[id] = limitsOf(found[i], bytesPerSecond, earlier.Noted[id], resumed[id])
 		}
 	}
 	return limits

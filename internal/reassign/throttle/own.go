@@ -5,39 +5,53 @@ package throttle
 import (
 	"context"
 	"slices"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
-// FindOwn returns the partitions of those reassignments of a topic that have exactly the throttle that Set would give
-// them: their entries, and the configured rate on each of their brokers that responds. Kafka does not record who
+// FindOwn returns those of some reassignments that have exactly the throttle that Set would give them: their
+// entries, and the configured or the noted rate on each of their brokers that responds. Kafka does not record who
 // started a reassignment, so this is the only sign of an apply that stored no state. Without a throttle there is none.
-func FindOwn(ctx context.Context, kafka Kafka, topic string, moves []Move, bytesPerSecond int64) (partitions []int32) {
-	if bytesPerSecond == 0 || len(moves) == 0 {
+func FindOwn(ctx context.Context, kafka Kafka, moves []Move, bytesPerSecond int64, noted Rates) (own []Move) {
+	if bytesPerSecond == 0 && len(noted) == 0 || len(moves) == 0 {
 		return nil
 	}
 
-	found := readLists(ctx, kafka, []string{topic}, nil)[topic].explicit()
-	ids := found.brokers()
-	rates, errs := readRates(ctx, kafka, ids)
-
-	var same, other []int32
-	for i, id := range ids {
-		switch r := rates[i]; {
-		case errs[i] != nil:
-		case r[leader].value == bytesPerSecond && r[follower].value == bytesPerSecond:
-			same = append(same, id)
-		default:
-			other = append(other, id)
-		}
+	topics := map[string]bool{}
+	for _, m := range moves {
+		topics[m.Topic] = true
 	}
+	found := readLists(ctx, kafka, keysOf(topics), nil)
+
+	var ids []int32
+	for _, l := range found {
+		ids = append(ids, placement.Added(ids, l.brokers())...)
+	}
+	same, other := compareRates(ctx, kafka, ids, bytesPerSecond, noted)
 
 	for _, m := range moves {
 		entries := entriesOf(m)
 		hasAnyOf := func(brokers []int32) bool {
 			return slices.ContainsFunc(entries.brokers(), func(id int32) bool { return slices.Contains(brokers, id) })
 		}
-		if found.missing(entries).size() == 0 && hasAnyOf(same) && !hasAnyOf(other) {
-			partitions = append(partitions, m.Partition)
+		if found[m.Topic].explicit().missing(entries).size() == 0 && hasAnyOf(same) && !hasAnyOf(other) {
+			own = append(own, m)
 		}
 	}
-	return partitions
+	return own
+}
+
+// compareRates divides the brokers that respond into those with the configured or the noted rates, and the others.
+func compareRates(ctx context.Context, kafka Kafka, ids []int32, configured int64, noted Rates) (same, other []int32) {
+	rates, errs := readRates(ctx, kafka, ids)
+	for i, id := range ids {
+		switch r := rates[i]; {
+		case errs[i] != nil:
+		case r[leader].isLeft(configured, noted[id][leader]) && r[follower].isLeft(configured, noted[id][follower]):
+			same = append(same, id)
+		default:
+			other = append(other, id)
+		}
+	}
+	return same, other
 }

@@ -238,7 +238,9 @@ func (t *Throttler) neededByOthers(ctx context.Context, own []Move) (map[int32]s
 		return nil, fmt.Errorf("the reassignments of other tools: %w", err)
 	}
 	for _, m := range own {
-		delete(reassignments[m.Topic], m.Partition)
+		if !m.IsForeign {
+			delete(reassignments[m.Topic], m.Partition)
+		}
 	}
 	return throttledBrokers(readLists(ctx, t.kafka, keysOf(reassignments), nil), reassignments), nil
 }

@@ -66,7 +66,7 @@ func (t *Throttler) Set(ctx context.Context, moves []Move) (failed map[string]ma
 	s := &setting{Throttler: t, resumed: map[int32]bool{}, unchanged: map[int32]bool{}}
 	var names []string
 	for _, m := range moves {
-		if len(m.Adding()) > 0 && (t.configured > 0 || m.InFlight) {
+		if len(m.Adding()) > 0 && !m.IsForeign && (t.configured > 0 || m.InFlight) {
 			s.moves, names = append(s.moves, m), append(names, m.Topic)
 		}
 	}
@@ -119,8 +119,8 @@ func (s *setting) fail(on kafkaapi.Entity, err error) {
 	})
 }
 
-// adoptEntries takes over existing entries of the partitions, including those of other tools: they
-// have no use after the reassignment.
+// adoptEntries takes over existing entries of the partitions, whoever has set them: they have no use
+// after the reassignment.
 func (s *setting) adoptEntries() {
 	var inFlight map[string]map[int32]bool
 	for _, m := range s.moves {
@@ -182,6 +182,7 @@ func (s *setting) setRates(ctx context.Context) {
 	ids = slices.DeleteFunc(slices.Compact(ids), func(id int32) bool { return s.broker(id).isUnresponsive() })
 	var alterations []kafkaapi.Alteration
 	found, errs := readRates(ctx, s.kafka, ids)
+	s.leaveRatesOfOthers(ctx, s.resumed, ids, found, s.moves)
 	for i, id := range ids {
 		if errs[i] != nil { // the account of the rates from earlier reassignments stays
 			s.fail(kafkaapi.BrokerEntity(id), errs[i])

@@ -32,6 +32,8 @@ type Move struct {
 	// InFlight is true if Kafka already moves the partition to To, because an earlier apply or
 	// another tool began that.
 	InFlight bool
+	// IsForeign is true if another tool has certainly begun it. Its throttle stays as it is.
+	IsForeign bool
 }
 
 // Adding returns the brokers that get a replica, in the order of To.
@@ -171,7 +173,7 @@ func (t *Throttler) Returned(id int32) {
 // LacksRate reports whether Set should be called again for a reassignment, because one of its brokers can get
 // the configured rate now.
 func (t *Throttler) LacksRate(m Move) bool {
-	return t.configured > 0 && slices.ContainsFunc(slices.Concat(m.From, m.To), func(id int32) bool {
+	return t.configured > 0 && !m.IsForeign && slices.ContainsFunc(slices.Concat(m.From, m.To), func(id int32) bool {
 		return t.brokers[id] != nil && t.brokers[id].unrated
 	})
 }
@@ -220,6 +222,8 @@ type Earlier struct {
 	// Resumes is true if the job may continue an apply that noted nothing, because it was killed or was a
 	// create. Then the brokers in the entries that it left have its rates, whatever their value.
 	Resumes bool
+	// Moves are the reassignments of the job.
+	Moves []Move
 }
 
 // TakeOver finds the throttles that earlier applies left on topics and on the brokers that their
@@ -228,8 +232,9 @@ type Earlier struct {
 // stay. If nothing is left, that takes one request for all topics.
 func (t *Throttler) TakeOver(ctx context.Context, all []Earlier) (warnings []string) {
 	names, noted, resumed := make([]string, 0, len(all)), Rates{}, map[int32]bool{}
+	var moves []Move
 	for _, e := range all {
-		names = append(names, e.Topic)
+		names, moves = append(names, e.Topic), append(moves, e.Moves...)
 	}
 	found := readLists(ctx, t.kafka, names, nil)
 	for _, e := range all {
@@ -252,12 +257,13 @@ func (t *Throttler) TakeOver(ctx context.Context, all []Earlier) (warnings []str
 			}
 		}
 	}
-	return t.warnOnce(append(warnings, t.takeOverRates(ctx, noted, resumed)...))
+	return t.warnOnce(append(warnings, t.takeOverRates(ctx, noted, resumed, moves)...))
 }
 
-func (t *Throttler) takeOverRates(ctx context.Context, noted Rates, resumed map[int32]bool) (warnings []string) {
+func (t *Throttler) takeOverRates(ctx context.Context, noted Rates, resumed map[int32]bool, moves []Move) (warnings []string) {
 	ids := keysOf(noted)
 	found, errs := readRates(ctx, t.kafka, ids)
+	t.leaveRatesOfOthers(ctx, resumed, ids, found, moves)
 	for i, id := range ids {
 		if errs[i] != nil && noted[id] == [sides]int64{} {
 			warnings = append(warnings, fmt.Sprintf("Broker %d may still have a replication throttle rate of an earlier apply, because its configs could not be read: %v. To remove the rate yourself: %s",
@@ -283,6 +289,32 @@ func (t *Throttler) takeOverRates(ctx context.Context, noted Rates, resumed map[
 		}
 	}
 	return warnings
+}
+
+// leaveRatesOfOthers takes the brokers out of resumed whose rate a reassignment of another tool needs, or may
+// need. Such a rate is more likely that tool's than an interrupted apply's. found has the rates of ids.
+func (t *Throttler) leaveRatesOfOthers(ctx context.Context, resumed map[int32]bool, ids []int32, found [][sides]rate, moves []Move) {
+	var doubtful []int32
+	for i, id := range ids {
+		if resumed[id] && slices.ContainsFunc(found[i][:], func(r rate) bool { return r.set && r.value != t.configured }) {
+			doubtful = append(doubtful, id)
+		}
+	}
+	if len(doubtful) == 0 {
+		return
+	}
+
+	own := slices.Clone(moves)
+	for name, on := range t.topics {
+		for _, r := range on.owned[follower] {
+			own = append(own, Move{Topic: name, Partition: r.partition})
+		}
+	}
+
+	others, err := t.neededByOthers(ctx, own)
+	for _, id := range doubtful {
+		resumed[id] = err == nil && others[id] == ""
+	}
 }
 
 // resumedText is the warning about a rate that the provider takes for that of an interrupted apply.

@@ -307,6 +307,10 @@ func replicaCounts(replicas placement.Assignment) []int {
 // executor gave up, a reassign.RejectedError if reassignments could not be started, or both.
 func (a *applying) reassign(ctx context.Context) ([]int32, error) {
 	moves := a.now.movesTo(a.wanted, a.before, a.Private.Former)
+	for i, move := range moves {
+		moves[i].IsForeign = a.isForeign(move)
+	}
+
 	outcome, err := a.execute(ctx, reassign.Job{
 		Moves:          moves,
 		OnInterruption: reassign.Interruption(a.Planned.OnInterruption.ValueString()),
@@ -318,7 +322,7 @@ func (a *applying) reassign(ctx context.Context) ([]int32, error) {
 	})
 	a.Private.Unthrottle, a.Private.Former = false, map[int32][]int32{}
 	for _, move := range moves {
-		if slices.Contains(outcome.InFlight, move.Partition) {
+		if slices.Contains(outcome.InFlight, move.Partition) && !move.IsForeign {
 			a.Private.Former[move.Partition] = move.From
 		}
 	}
@@ -326,7 +330,7 @@ func (a *applying) reassign(ctx context.Context) ([]int32, error) {
 		err = &stoppedError{cause: err, state: describe(outcome)}
 	}
 	if len(outcome.Rejected) > 0 {
-		err = errors.Join(err, outcome.Rejected)
+		err = errors.Join(err, withSkipAdvice(outcome.Rejected))
 	}
 	return union(outcome.Done, outcome.InFlight), err
 }
@@ -395,7 +399,7 @@ func (a *applying) elect(ctx context.Context, partitions []int32) ([]int32, erro
 	if len(partitions) == 0 {
 		return nil, nil
 	}
-	rejected, err := a.kafka.ElectPreferredLeaders(ctx, kafkaapi.TopicPartitions{a.Topic: partitions})
+	elections, err := reassign.Elect(ctx, a.kafka, kafkaapi.TopicPartitions{a.Topic: partitions})
 	if _, answered := errors.AsType[*kafkaapi.Error](err); !answered && errors.Is(err, kafkaapi.ErrUnsupported) {
 		a.diags.AddWarning(fmt.Sprintf("Leaders of topic %q were not elected", a.Topic),
 			"The replicas are as declared, but this cluster does not support ElectLeaders. Set elect_preferred_leaders = false.")
@@ -404,13 +408,11 @@ func (a *applying) elect(ctx context.Context, partitions []int32) ([]int32, erro
 	if err != nil {
 		return partitions, err
 	}
-	for _, p := range partitions {
-		if reason := rejected[a.Topic][p]; reason != nil {
-			a.diags.AddWarning(fmt.Sprintf("No preferred leader for partition %d of topic %q", p, a.Topic),
-				diagnostics.Explain(reason, "The replicas are as declared. Kafka elects the preferred leader when it can."))
-		}
+	for _, rejected := range elections.Rejected {
+		a.diags.AddWarning(fmt.Sprintf("No preferred leader for partition %d of topic %q", rejected.Partition, a.Topic),
+			diagnostics.Explain(rejected.Err, "The replicas are as declared. Kafka elects the preferred leader when it can."))
 	}
-	elected := slices.DeleteFunc(partitions, func(p int32) bool { return rejected[a.Topic][p] != nil })
+	elected := elections.Elected[a.Topic]
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
 	if err := a.poll(ctx, func() bool { return len(a.now.withoutPreferredLeader(elected)) == 0 }); err != nil {

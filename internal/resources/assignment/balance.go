@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -33,6 +34,34 @@ func (p *Part) besideBalance(change Change, diags diag.Diagnostics) diag.Diagnos
 		return nil // they are about the former replicas, and Apply checks the present ones
 	}
 	return diags
+}
+
+// claimGains warns if a change gives replicas or leaders to brokers that a kafka_cluster_balance of the same
+// configuration keeps them from.
+func (p *operation) claimGains(held, wanted placement.Assignment) {
+	if p.run.Command.IsApplying() {
+		return
+	}
+
+	var gains runstate.Gains
+	for partition, replicas := range wanted {
+		before := held.Replicas(partition)
+		gains.Replicas = union(gains.Replicas, placement.Added(before, replicas))
+		if len(replicas) > 0 && (len(before) == 0 || before[0] != replicas[0]) {
+			gains.Leaders = union(gains.Leaders, replicas[:1])
+		}
+	}
+	p.diags.Append(p.run.ClaimGains(p.Topic, p.Owner, gains)...)
+}
+
+// claimNewTopic is claimGains for a topic that is created with replica lists. Kafka chooses those of other topics.
+func (p *operation) claimNewTopic(ctx context.Context) {
+	lists := p.declared.assignment
+	if lists == nil && p.kafka != nil && p.Config.declaresBrokers() {
+		planned, _ := p.NewTopic(ctx, p.Topic, p.Config) // the validation of the topic reports an error
+		lists = planned.Assignment
+	}
+	p.claimGains(nil, lists)
 }
 
 // applyBesideBalance changes the replicas when kafka_cluster_balance is not moving them.

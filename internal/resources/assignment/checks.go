@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -24,15 +23,15 @@ import (
 
 // The checks that skip_checks can name.
 const (
-	checkOfflineBroker = "offline_broker"
+	checkOfflineBroker = string(reassign.CheckOfflineBroker)
 	checkCordoned      = "cordoned_broker"
 	checkUneven        = "uneven_replication_factor"
 	checkMinInSync     = "min_insync_replicas"
 	checkRackSpread    = "rack_spread"
-	checkDiskSpace     = "disk_space"
+	checkDiskSpace     = string(reassign.CheckDiskSpace)
 	checkForeign       = "foreign_reassignment"
 	checkInternal      = "internal_topic"
-	checkUnhealthy     = reassign.CheckUnhealthyReplica
+	checkUnhealthy     = string(reassign.CheckUnhealthyReplica)
 )
 
 var checkNames = []string{
@@ -58,6 +57,7 @@ type comparison struct {
 	// copied has the bytes that each replica has now.
 	copied  map[kafkaapi.Replica]int64
 	logDirs reassign.LogDirs
+	preview reassign.Preview
 	// cordoned are the brokers that accept no replicas.
 	cordoned []int32
 }
@@ -83,6 +83,7 @@ func (p *operation) compare(ctx context.Context, s snapshot, wanted, before plac
 	}
 	c.logDirs, c.health = reassign.LogDirsOf(dirs), kafkaapi.NewHealth(s.brokers, dirs)
 	c.sizes, c.copied = c.logDirs.Sizes(s.Name, len(s.target)), kafkaapi.SizesOf(dirs)
+	c.preview = c.newPreview(p.skips(checkDiskSpace))
 	if len(c.changed()) > 0 {
 		c.cordoned = p.kafka.CordonedBrokers(ctx)
 		p.findProblems(c)
@@ -170,24 +171,6 @@ func (p *operation) rejectOfflineBrokers(c comparison) {
 			reported[id] = true
 			p.reject(checkOfflineBroker, partition, fmt.Sprintf("Broker %d is down", id),
 				fmt.Sprintf("Partition %d gets a replica on broker %d. Kafka cannot copy the data until the broker is back. Start it, or choose another broker.", partition, id))
-		}
-	}
-}
-
-// rejectFullDisks applies the rule that the executor applies again before it submits each batch. Copies in
-// progress need the space for their rest.
-func (p *operation) rejectFullDisks(c comparison) {
-	space, brokers, former := c.logDirs.Space(), map[int32]bool{}, c.former()
-	for partition, size := range c.sizes {
-		for _, id := range placement.Added(former.Replicas(partition), c.wanted.Replicas(partition)) {
-			space.Reserve(kafkaapi.Replica{Topic: c.Name, Partition: int32(partition), Broker: id}, size)
-			brokers[id] = true
-		}
-	}
-	for _, id := range slices.Sorted(maps.Keys(brokers)) {
-		if shortage := space.Shortage(id); shortage != "" {
-			p.reject(checkDiskSpace, placement.WholeTopic, fmt.Sprintf("Broker %d has too little disk space", id),
-				display.Capitalize(shortage)+". Kafka takes a full directory offline with all its replicas. Free disk space, or choose another broker.")
 		}
 	}
 }

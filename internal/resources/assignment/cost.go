@@ -5,13 +5,14 @@ package assignment
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
@@ -22,7 +23,7 @@ const shownPartitions = 20
 // warnOfCost warns of the bytes that apply copies, and how long that takes. showAll lists all
 // replicas, for a plan that does not show them.
 func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) {
-	cost := placement.CostOf(c.held, c.wanted, c.sizes)
+	cost := placement.CostOf(c.held, c.wanted, nil)
 	running, changes := c.movingTo(c.wanted), len(c.changed()) > 0
 	if !changes && len(running) == 0 {
 		return
@@ -30,7 +31,7 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 
 	var lines []string
 	if changes {
-		lines = append(lines, p.copiesText(ctx, c, cost))
+		lines = append(lines, p.copiesText(ctx, c))
 	}
 	deleted := c.deletion()
 	if deleted.replicas > 0 {
@@ -39,50 +40,67 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 	if cost.Leaders > 0 {
 		lines = append(lines, fmt.Sprintf("The preferred leader of %s changes.", display.Count(cost.Leaders, "partition")))
 	}
+	if racks := c.preview.RacksText(); racks != "" {
+		lines = append(lines, racks)
+	}
 	if len(running) > 0 {
 		lines = append(lines, fmt.Sprintf("Partitions %s are already being moved to these replicas; apply waits for them.%s",
-			display.IDs(running), c.leftToCopy(running)))
+			display.IDs(running), c.leftToCopy()))
 	}
 	if earlier := c.movedByEarlierApply(c.wanted, c.state); len(earlier) > 0 {
 		lines = append(lines, fmt.Sprintf("An earlier apply is still moving partitions %s to other brokers; those reassignments are cancelled first, "+
 			"which discards the data that they have copied.", display.IDs(earlier)))
 	}
 	for _, b := range cost.Brokers {
-		if b.ReplicasBefore != b.ReplicasAfter || b.LeadersBefore != b.LeadersAfter || b.ReplicasIn > 0 || b.ReplicasOut > 0 {
+		flow, copies := c.preview.Flows[b.ID]
+		if b.ReplicasBefore != b.ReplicasAfter || b.LeadersBefore != b.LeadersAfter || copies {
 			lines = append(lines, fmt.Sprintf("  broker %d: %s in, %s out; replicas %d -> %d, leaders %d -> %d",
-				b.ID, display.Bytes(b.In), display.Bytes(b.Out), b.ReplicasBefore, b.ReplicasAfter, b.LeadersBefore, b.LeadersAfter))
+				b.ID, display.Bytes(flow.In), display.Bytes(flow.Out), b.ReplicasBefore, b.ReplicasAfter, b.LeadersBefore, b.LeadersAfter))
 		}
-	}
-	for _, change := range cost.Changes[:min(len(cost.Changes), shownPartitions)] {
-		lines = append(lines, fmt.Sprintf("  %d: %s -> %s", change.Partition, display.IDs(change.Before), display.IDs(change.After)))
-	}
-	if more := len(cost.Changes) - shownPartitions; more > 0 {
-		lines = append(lines, fmt.Sprintf("  and %d more", more))
 	}
 	if showAll {
-		lines = append(lines, "All replicas after apply:")
-		for partition, replicas := range c.wanted {
-			lines = append(lines, fmt.Sprintf("  %d: %s", partition, display.IDs(replicas)))
-		}
+		lines = append(lines, allListLines(c.held, c.wanted)...)
+	} else {
+		lines = append(lines, changedListLines(cost.Changes)...)
 	}
 
-	copies := cost.Bytes > 0 || cost.Replicas > 0 && cost.UnknownSizes > 0 || len(c.Moving) > 0
+	copies := c.preview.Bytes > 0 || c.preview.UnknownSizes > 0 || len(c.Moving) > 0
 	p.reportCost(ctx, c, strings.Join(lines, "\n"), copies || deleted.hasData())
 }
 
-// leftToCopy returns a sentence with the bytes that running reassignments still have to copy, or "" if none are known.
-func (c comparison) leftToCopy(running []int32) string {
-	var left int64
-	for _, p := range running {
-		for _, id := range c.Moving[p].Adding {
-			left += max(c.sizes[p]-c.copied[kafkaapi.Replica{Topic: c.Name, Partition: p, Broker: id}], 0)
-		}
+// changedListLines returns a line for each of the first partitions that change.
+func changedListLines(changes []placement.PartitionChange) (lines []string) {
+	for _, change := range changes[:min(len(changes), shownPartitions)] {
+		lines = append(lines, listLine(change.Partition, change.Before, change.After))
 	}
+	if more := len(changes) - shownPartitions; more > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", more))
+	}
+	return lines
+}
 
-	if left == 0 {
+// allListLines returns a line for each partition.
+func allListLines(held, wanted placement.Assignment) []string {
+	lines := []string{"All replicas after apply:"}
+	for partition, replicas := range wanted {
+		lines = append(lines, listLine(partition, held.Replicas(partition), replicas))
+	}
+	return lines
+}
+
+func listLine(partition int, before, after []int32) string {
+	if slices.Equal(before, after) {
+		return fmt.Sprintf("  %d: %s", partition, display.IDs(after))
+	}
+	return fmt.Sprintf("  %d: %s -> %s", partition, display.IDs(before), display.IDs(after))
+}
+
+// leftToCopy returns a sentence with the bytes that running reassignments still have to copy, or "" if none are known.
+func (c comparison) leftToCopy() string {
+	if c.preview.BytesLeft == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" They have %s left to copy.", display.Bytes(left))
+	return fmt.Sprintf(" They have %s left to copy.", display.Bytes(c.preview.BytesLeft))
 }
 
 // reportCost gives a change its own summary only if it copies or deletes data, or meets a reassignment in progress.
@@ -101,7 +119,8 @@ func (p *operation) reportCost(ctx context.Context, c comparison, text string, m
 	}
 }
 
-func (p *operation) copiesText(ctx context.Context, c comparison, cost placement.Cost) string {
+func (p *operation) copiesText(ctx context.Context, c comparison) string {
+	cost := c.preview
 	if cost.Replicas == 0 {
 		return "No data is copied."
 	}
@@ -109,78 +128,52 @@ func (p *operation) copiesText(ctx context.Context, c comparison, cost placement
 	if cost.UnknownSizes > 0 {
 		text += fmt.Sprintf(" and the data of %s of unknown size", display.Count(cost.UnknownSizes, "partition"))
 	}
-	return text + ". " + p.duration(ctx, c, cost) + progressHint(cost.Bytes, p.run.Reassignment.ThrottleBytesPerSecond)
+	return text + ". " + p.duration(ctx, c) + progressHint(cost.Bytes, p.run.Reassignment.ThrottleBytesPerSecond)
 }
 
 // progressHint returns a line that names the status command, or nothing if the copy is likely to end before
 // Terraform first prints "Still modifying".
 func progressHint(bytes, bytesPerSecond int64) string {
-	if bytes < 1<<30 && copyTime(bytes, bytesPerSecond) < 10*time.Second {
+	if bytes < 1<<30 && reassign.CopyTime(bytes, bytesPerSecond) < 10*time.Second {
 		return ""
 	}
 	return "\nTo follow the progress, run: terraform-provider-kafka status -watch"
 }
 
 // duration describes how long copying takes with the provider's throttle.
-func (p *operation) duration(ctx context.Context, c comparison, cost placement.Cost) string {
-	configured := p.run.Reassignment.ThrottleBytesPerSecond
+func (p *operation) duration(ctx context.Context, c comparison) string {
+	configured, copying := p.run.Reassignment.ThrottleBytesPerSecond, c.alive(c.preview.Brokers())
 	switch {
 	case p.run.ThrottleUnknown:
 		return "The throttle is not known yet."
-	case configured == 0 && p.Private.Throttle == nil && throttle.Applies(ctx, p.kafka, p.Topic, c.alive(copyingBrokers(cost))):
+	case configured == 0 && p.Private.Throttle == nil && throttle.Applies(ctx, p.kafka, p.Topic, copying):
 		return "The provider sets no throttle, but the topic and its brokers have one that can slow the copy."
 	case configured == 0:
 		return "There is no throttle: brokers copy as fast as they can."
 	}
-	copying := copyingBrokers(cost)
+
+	own := c.movesTo(c.wanted, c.state, p.Private.Former)
 	var resumed []int32
-	for _, partition := range c.movingTo(c.wanted) {
-		resumed = union(resumed, c.replicas[partition])
-	}
-	return throttleText(cost, configured, throttle.ReadLimits(ctx, p.kafka, c.alive(copying), configured, p.Private.Throttle, resumed, p.Topic))
-}
-
-func copyingBrokers(cost placement.Cost) []int32 {
-	var copying []int32
-	for _, b := range cost.Brokers {
-		if b.ReplicasIn > 0 || b.ReplicasOut > 0 {
-			copying = append(copying, b.ID)
+	for i, move := range own {
+		own[i].Topic, own[i].IsForeign = p.Topic, p.isForeign(move)
+		if move.InFlight {
+			resumed = union(resumed, c.replicas[move.Partition])
 		}
 	}
-	return copying
+	earlier := throttle.EarlierApply{Noted: p.Private.Throttle, Resumed: resumed, Topics: []string{p.Topic}, Moves: own}
+	return throttleText(c.preview, configured, throttle.ReadLimits(ctx, p.kafka, copying, configured, earlier))
 }
 
-// throttleText estimates the time of the slowest broker: the throttle limits the bytes that each
-// broker receives and those that it sends. It names the brokers that have another rate than the
-// configured one.
-func throttleText(cost placement.Cost, configured int64, limits map[int32]throttle.Limits) string {
-	var longest time.Duration
-	var others []string
-	for _, b := range cost.Brokers {
-		limit, known := limits[b.ID]
-		if !known {
-			limit = throttle.Limits{In: configured, Out: configured}
-		}
-		longest = max(longest, copyTime(b.In, limit.In), copyTime(b.Out, limit.Out))
-		if limit.Others {
-			others = append(others, fmt.Sprintf("Broker %d already has a rate that was set outside Terraform, which applies instead: in %s, out %s.",
-				b.ID, throttle.Speed(limit.In), throttle.Speed(limit.Out)))
+// throttleText gives the time of the copies, and names the brokers that have another rate than the configured one.
+func throttleText(preview reassign.Preview, configured int64, limits map[int32]throttle.Limits) string {
+	lines := []string{fmt.Sprintf("With the throttle of %s per second (%s MB/s) for each broker, this takes at least %s.",
+		display.Bytes(configured), strconv.FormatFloat(float64(configured)/1e6, 'f', -1, 64), preview.Duration(configured, limits))}
+
+	for _, id := range preview.Brokers() {
+		if limit := limits[id]; limit.Others {
+			lines = append(lines, fmt.Sprintf("Broker %d already has a rate that was set outside Terraform, which applies instead: in %s, out %s.",
+				id, throttle.Speed(limit.In), throttle.Speed(limit.Out)))
 		}
 	}
-	text := fmt.Sprintf("With the throttle of %s per second (%s MB/s) for each broker, this takes at least %s.",
-		display.Bytes(configured), strconv.FormatFloat(float64(configured)/1e6, 'f', -1, 64), longest)
-	return strings.Join(append([]string{text}, others...), "\n")
-}
-
-// maxCopySeconds is a hundred years.
-const maxCopySeconds = 100 * 365 * 24 * 3600
-
-// copyTime returns how long it takes to copy so many bytes: at least a second, at most
-// maxCopySeconds.
-func copyTime(bytes, bytesPerSecond int64) time.Duration {
-	if bytes <= 0 || bytesPerSecond <= 0 {
-		return 0
-	}
-	seconds := min(float64(bytes)/float64(bytesPerSecond), maxCopySeconds)
-	return max(time.Duration(seconds*float64(time.Second)).Round(time.Second), time.Second)
+	return strings.Join(lines, "\n")
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
@@ -28,7 +28,7 @@ func TestLongMoveNamesTheStatusCommand(t *testing.T) {
 // megabytes.
 func TestEstimateDependsOnTheSlowestBroker(t *testing.T) {
 	const mega = 1_000_000
-	cost := placement.Cost{Brokers: []placement.BrokerCost{{ID: 1, Out: 500 * mega}, {ID: 2, In: 300 * mega}, {ID: 3, In: 200 * mega, Out: 40 * mega}}}
+	cost := reassign.Preview{Flows: map[int32]reassign.Flow{1: {Out: 500 * mega}, 2: {In: 300 * mega}, 3: {In: 200 * mega, Out: 40 * mega}}}
 	for _, tt := range []struct {
 		name       string
 		configured int64
@@ -57,8 +57,8 @@ func TestEstimateDependsOnTheSlowestBroker(t *testing.T) {
 	for _, tt := range []struct {
 		bytes, rate int64
 		want        time.Duration
-	}{{0, 5, 0}, {5, 0, 0}, {-1, 5, 0}, {1, 1000, time.Second}, {2500, 1000, 3 * time.Second}, {math.MaxInt64, 1, maxCopySeconds * time.Second}} {
-		if got := copyTime(tt.bytes, tt.rate); got != tt.want {
+	}{{0, 5, 0}, {5, 0, 0}, {-1, 5, 0}, {1, 1000, time.Second}, {2500, 1000, 3 * time.Second}, {math.MaxInt64, 1, 100 * 365 * 24 * time.Hour}} {
+		if got := reassign.CopyTime(tt.bytes, tt.rate); got != tt.want {
 			t.Errorf("%d bytes at %d take %s, want %s", tt.bytes, tt.rate, got, tt.want)
 		}
 	}

@@ -16,6 +16,7 @@
 //	remedies.go  the words of errors
 //	snapshot.go  a topic as brokers describe it: its reassignments, and the partitions to add
 //	checks.go    the checks that skip_checks can name
+//	disks.go     the preview of the moves, and whether they fit on the disks
 //	health.go    the check of unhealthy replicas
 //	down.go      new topics and partitions while a broker is down
 //	fewer.go     the replicas that a change deletes, and the risk of a single one

@@ -18,9 +18,23 @@ func (p *operation) findEarlierCreate(ctx context.Context, s snapshot, wanted pl
 
 	var moves []throttle.Move
 	for _, partition := range s.movingElsewhere(wanted) {
-		moves = append(moves, throttle.Move{Partition: partition, From: s.Moving[partition].Former(), To: s.target[partition]})
+		moves = append(moves, throttle.Move{Topic: s.Name, Partition: partition, From: s.Moving[partition].Former(), To: s.target[partition]})
 	}
-	return throttle.FindOwn(ctx, p.kafka, s.Name, moves, p.run.Reassignment.ThrottleBytesPerSecond)
+
+	var partitions []int32
+	for _, move := range throttle.FindOwn(ctx, p.kafka, moves, p.run.Reassignment.ThrottleBytesPerSecond, nil) {
+		partitions = append(partitions, move.Partition)
+	}
+	return partitions
+}
+
+// isForeign reports whether another tool has begun a reassignment to the wanted replicas. That is certain if the
+// former replicas satisfy the configuration too, and no apply has noted the move.
+func (p *operation) isForeign(move throttle.Move) bool {
+	d := p.declared
+	isNeeded := d.assignment != nil || d.racks == placement.RacksSpread || len(move.From) != len(move.To) ||
+		d.brokers != nil && len(placement.Added(d.brokers, move.From)) > 0
+	return move.InFlight && !isNeeded && p.Private.Former[move.Partition] == nil
 }
 
 // movers names who may have started a reassignment that the provider does not recognise.

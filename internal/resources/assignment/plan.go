@@ -110,6 +110,7 @@ func (p *operation) create(ctx context.Context) {
 	case p.Topic == "":
 	case p.Creates:
 		p.warnOfNewTopic(ctx)
+		p.claimNewTopic(ctx)
 	default:
 		p.review(ctx, nil, nil)
 	}
@@ -200,6 +201,8 @@ func (p *operation) check(ctx context.Context, s snapshot, wanted, before placem
 		return
 	}
 	p.checkRunningMoves(c)
+	p.checkFill(c)
+	p.claimGains(c.held, wanted)
 	p.warnOfMinInSync(ctx, c)
 	p.warnOfNewPartitions(ctx, c)
 	p.reportLastReplica(ctx, c.held, func(partition int) int { return len(wanted[partition]) })

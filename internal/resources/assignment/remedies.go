@@ -3,7 +3,6 @@
 package assignment
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -56,6 +55,17 @@ func remedy(err error) string {
 	return ""
 }
 
+// withSkipAdvice adds the name of its check to each obstacle.
+func withSkipAdvice(rejected reassign.RejectedError) reassign.RejectedError {
+	advised := maps.Clone(rejected)
+	for p, err := range rejected {
+		if obstacle, ok := errors.AsType[*reassign.ObstacleError](err); ok {
+			advised[p] = fmt.Errorf("%w, or add %s to skip_checks", err, obstacle.Check)
+		}
+	}
+	return advised
+}
+
 // tooFewRemedy advises to wait if the brokers that are down would be enough.
 func tooFewRemedy(err *placement.TooFewBrokersError, d declaration, down []int32) string {
 	const otherwise = "Declare fewer replicas, or allow more brokers."
@@ -97,18 +107,13 @@ func unfinished(err error, state string) error {
 // rejected.
 func explainStopped(stopped *stoppedError, whole error) string {
 	var gone *reassign.GoneError
-	var stalled *reassign.StalledError
-	text, cause := "", display.Sentence(display.Capitalize(stopped.cause.Error()))
-	switch {
-	case errors.As(stopped.cause, &gone):
+	cause := display.Sentence(display.Capitalize(stopped.cause.Error()))
+	if errors.As(stopped.cause, &gone) {
 		return cause + " Its reassignments ended with it. Plan again."
-	case errors.As(stopped.cause, &stalled):
-		text = "The reassignment has stalled. " + cause
-	case errors.Is(stopped.cause, context.Canceled):
-		text = "The apply was interrupted."
-	case errors.Is(stopped.cause, context.DeadlineExceeded):
-		text = "Timed out (see the timeouts block)."
-	default:
+	}
+
+	text := reassign.StopText(stopped.cause)
+	if text == "" {
 		text = explain(stopped.cause)
 	}
 	text += " " + stopped.state

@@ -3,10 +3,9 @@
 package clusterbalance
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -16,7 +15,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -27,8 +25,6 @@ const (
 	// maxRounds limits how often one apply moves replicas. One round is enough unless partitions were moving before, or
 	// other resources have changed topics meanwhile.
 	maxRounds = 3
-	// maxElections is how many partitions one request elects. KRaft writes at most 10,000 records for a request.
-	maxElections = 1000
 )
 
 // applying is one create or update.
@@ -37,18 +33,19 @@ type applying struct {
 	kafka          Kafka
 	goal           goal
 	onInterruption reassign.Interruption
-	// creates: there is no state, so an interrupted apply before this one has noted no rates.
-	creates bool
+	bound          bound
 
-	// rates are the throttle rates that this or an earlier apply has set and not removed.
-	rates throttle.Rates
+	// earlier has the rates and the reassignments that this or an earlier apply has left.
+	earlier
 	// copied are the bytes of the moves so far.
 	copied int64
-	diags  diag.Diagnostics
+	// cutBy says why the bound has kept the apply from a part of the work, if it has.
+	cutBy string
+	diags diag.Diagnostics
 }
 
-// balance moves replicas until the goal or max_bytes is reached, and then elects the leaders. It decides again
-// after each round, so its last reading shows what is left.
+// balance moves replicas until the goal, max_bytes or the bound is reached, and then elects the leaders. It decides
+// again after each round, so its last reading shows what is left.
 func (a *applying) balance(ctx context.Context) {
 	w := a.decide(ctx)
 	if w != nil && w.isPending() && isDenied(ctx, a.kafka) {
@@ -56,8 +53,19 @@ func (a *applying) balance(ctx context.Context) {
 		return
 	}
 
-	for round := 0; w != nil && round < maxRounds && a.mayMove(ctx, w); round++ {
-		if a.move(ctx, w); ctx.Err() != nil && a.diags.HasError() {
+	if w != nil && len(w.cancellations) > 0 {
+		if a.runJobs(ctx, w.cancelJobs()); a.diags.HasError() {
+			return
+		}
+		w = a.decide(ctx)
+	}
+
+	for round := 0; w != nil && round < maxRounds; round++ {
+		part := a.nextPart(w)
+		if part == nil || !a.mayMove(ctx, part) {
+			break
+		}
+		if a.move(ctx, part); ctx.Err() != nil && a.diags.HasError() {
 			return
 		}
 		w = a.decide(ctx)
@@ -72,13 +80,14 @@ func (a *applying) balance(ctx context.Context) {
 	}
 }
 
-// decide reads the cluster and returns the work, or nil after an error.
+// decide reads the cluster and returns all its work, or nil after an error.
 func (a *applying) decide(ctx context.Context) *work {
-	c, err := readSettled(ctx, a.kafka, a.goal.keep)
+	c, err := readSettled(ctx, a.kafka, a.goal, a.earlier)
 	if err != nil {
 		a.diags.Append(readFailure(err))
 		return nil
 	}
+	a.moving = c.ownMoves()
 
 	w, err := decide(c, a.goal, a.rates)
 	if err != nil {
@@ -88,13 +97,31 @@ func (a *applying) decide(ctx context.Context) *work {
 	return w
 }
 
-// mayMove reports whether a round has moves that are within max_bytes, and that a plan would accept. The moves can
-// differ from those of the plan, so fail_on_risks holds for them as well.
-func (a *applying) mayMove(ctx context.Context, w *work) bool {
-	if a.diags.HasError() || len(w.jobs()) == 0 || w.bytesToCopy() > a.goal.MaxBytes-a.copied {
-		return false
+// nextPart returns the work of the next round, or nil if there is none. The first round that copies data may take a
+// part of the work. A later one takes all or nothing, so the plan's bytes are not used up for moves that it never had.
+func (a *applying) nextPart(w *work) *work {
+	if a.diags.HasError() || len(w.cancellations) > 0 || w.bytesToCopy() > a.goal.MaxBytes-a.copied {
+		return nil
+	}
+	if a.copied > 0 && w.bytesToCopy() > a.bound.mostBytes()-a.copied {
+		a.cutBy = a.bound.exceededText()
+		return nil
 	}
 
+	part, reason, err := a.bound.cut(w)
+	if err != nil {
+		a.diags.Append(impossible(err))
+		return nil
+	}
+	if a.cutBy = reason; len(part.jobs()) == 0 {
+		return nil
+	}
+	return part
+}
+
+// mayMove reports whether a plan would accept the moves of a round. They can differ from those of the plan, so
+// fail_on_risks holds for them as well.
+func (a *applying) mayMove(ctx context.Context, w *work) bool {
 	a.diags.Append(w.fullDisks()...)
 	for _, finding := range w.risks(ctx, a.run) {
 		if a.run.Risks.Fails(finding) {
@@ -105,97 +132,103 @@ func (a *applying) mayMove(ctx context.Context, w *work) bool {
 	return !a.diags.HasError()
 }
 
-// move gives the jobs of all topics to the executor at once, and waits for them.
+// move makes the moves of a round.
 func (a *applying) move(ctx context.Context, w *work) {
-	jobs := w.jobs()
+	a.run.Executor.Expect(w.unawaited())
+	defer a.run.Executor.Expect(nil)
+
+	results := a.runJobs(ctx, w.jobs())
+	results.addRunning(a.moving)
+	a.rates = results.rates(a.rates, w.rates)
+	a.copied += w.bytesToCopy()
+}
+
+// runJobs gives the jobs of all topics to the executor at once, and waits for them. It begins when no other resource
+// of the apply is changing the replicas of these topics. If one has changed them since the reading, the executor
+// rejects the moves, and the next round decides again.
+func (a *applying) runJobs(ctx context.Context, jobs []reassign.Job) outcomes {
 	results := make(outcomes, len(jobs))
+	unlocks, err := a.lockTopics(ctx, jobs)
+	if err != nil {
+		for i, job := range jobs {
+			results[i] = notStarted(job, err)
+		}
+		a.diags.Append(results.diagnostics()...)
+		return results
+	}
+
+	for i, job := range jobs {
+		jobs[i].OnInterruption, jobs[i].Creates = a.onInterruption, a.creates
+		a.run.MarkRebalanced(job.Topic)
+	}
 
 	var running sync.WaitGroup
-	for i, job := range jobs {
-		job.OnInterruption, job.Creates = a.onInterruption, a.creates
-		running.Go(func() { results[i] = a.execute(ctx, job) })
+	for i, started := range a.run.Executor.Start(ctx, jobs...) {
+		running.Go(func() {
+			defer unlocks[i]()
+			result, err := started.Wait()
+			results[i] = outcome{Outcome: result, job: jobs[i], err: err}
+		})
 	}
 	running.Wait()
 
-	a.copied += w.bytesToCopy()
-	a.rates = results.rates(a.rates, w.rates)
 	a.diags.Append(results.diagnostics()...)
+	return results
 }
 
-// execute runs the job of a topic when no other resource of the apply is changing its replicas. If one has changed
-// them since the reading, the executor rejects the moves, and the next round decides again.
-func (a *applying) execute(ctx context.Context, job reassign.Job) outcome {
-	end, err := a.run.Begin(ctx, runstate.AssignmentKey(job.Topic))
-	if err != nil {
-		return notStarted(job, err)
+// lockTopics takes the lock of each job's topic, or none after an error. Other resources hold one at a time.
+func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job) (unlocks []func(), err error) {
+	for _, job := range jobs {
+		unlock, err := a.run.Begin(ctx, runstate.AssignmentKey(job.Topic))
+		if err != nil {
+			for _, unlock := range unlocks {
+				unlock()
+			}
+			return nil, err
+		}
+		unlocks = append(unlocks, unlock)
 	}
-	defer end()
-
-	a.run.MarkRebalanced(job.Topic)
-	result, err := a.run.Executor.Run(ctx, job)
-	return outcome{Outcome: result, topic: job.Topic, err: err}
+	return unlocks, nil
 }
 
 // elect makes the first replicas of partitions their leaders, and waits until all brokers show that.
 func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartitions) {
-	elected := kafkaapi.TopicPartitions{}
-	var reasons []string
-
-	for _, batch := range batchesOf(partitions) {
-		rejected, err := a.kafka.ElectPreferredLeaders(ctx, batch)
-		if err != nil {
-			a.diags.AddError(failureSummary, "The leaders were not elected. "+explain(err))
-			return
-		}
-
-		for _, topic := range slices.Sorted(maps.Keys(batch)) {
-			for _, p := range batch[topic] {
-				if err := rejected[topic][p]; err == nil {
-					elected[topic] = append(elected[topic], p)
-				} else if !errors.Is(err, kafkaapi.ErrUnknownTopic) {
-					reasons = append(reasons, fmt.Sprintf("Partition %s-%d: %s", topic, p, display.Sentence(err.Error())))
-				}
-			}
-		}
+	elections, err := reassign.Elect(ctx, a.kafka, partitions)
+	if err != nil {
+		a.diags.AddError(failureSummary, "The leaders were not elected. "+explain(err))
+		return
+	}
+	if elections.Count > 0 {
+		a.kafka.AwaitPreferredLeaders(ctx, elections.Elected)
 	}
 
-	if len(elected) > 0 {
-		a.kafka.AwaitPreferredLeaders(ctx, elected)
+	var reasons []string
+	for _, rejected := range elections.Rejected {
+		reasons = append(reasons, fmt.Sprintf("Partition %s: %s", rejected, display.Sentence(rejected.Err.Error())))
 	}
 	if len(reasons) > 0 {
 		a.diags.AddWarning("Some leaders were not elected", firstOf(reasons)+"\n\nThe next apply tries again.")
 	}
 }
 
-// batchesOf splits partitions into requests.
-func batchesOf(partitions kafkaapi.TopicPartitions) (batches []kafkaapi.TopicPartitions) {
-	count := 0
-	for _, topic := range slices.Sorted(maps.Keys(partitions)) {
-		for _, p := range partitions[topic] {
-			if count%maxElections == 0 {
-				batches = append(batches, kafkaapi.TopicPartitions{})
-			}
-			last := batches[len(batches)-1]
-			last[topic] = append(last[topic], p)
-			count++
-		}
-	}
-	return batches
-}
-
 // warnOfRest warns if the cluster is not as declared. State says balanced = true until the next refresh, because
 // Terraform accepts no other result than the planned one.
 func (a *applying) warnOfRest(w *work) {
-	if len(w.moves) == 0 {
+	if len(w.moves)+len(w.cancellations) == 0 {
 		if len(w.shortfalls) > 0 {
 			a.diags.AddWarning(shortfallSummary, strings.Join(w.shortfalls, "\n\n"))
 		}
 		return
 	}
 
-	reason := "Topics or sizes have changed during the apply."
+	reason := cmp.Or(a.cutBy, "Topics, sizes or the free disk space have changed during the apply.")
 	if w.bytesToCopy() > a.goal.MaxBytes-a.copied {
 		reason = fmt.Sprintf("This apply has copied %s, and the next moves would exceed max_bytes.", display.Bytes(a.copied))
+	}
+
+	if w.preview.Replicas > 0 {
+		reason += fmt.Sprintf(" The next plan has to copy %s in %s%s.",
+			display.Bytes(w.bytesToCopy()), display.Count(w.preview.Replicas, "replica"), w.purposesText())
 	}
 
 	var notEmpty []int32

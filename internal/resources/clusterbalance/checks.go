@@ -21,45 +21,74 @@ import (
 )
 
 // review returns the warning of a plan with changes, its risks and its errors.
-func (r *Resource) review(ctx context.Context, g goal, noted throttle.Rates) diag.Diagnostics {
-	c, err := readCluster(ctx, r.kafka(), g.keep)
+func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.Diagnostics {
+	c, isRefreshed, err := r.readForPlan(ctx, g, e)
 	if err != nil {
 		return diag.Diagnostics{readFailure(err)}
 	}
-	w, err := decide(c, g, noted)
+
+	w, err := decide(c, g, e.rates)
+	var reason string
+	if err == nil {
+		w, reason, err = b.cut(w)
+	}
 	if err != nil {
 		return diag.Diagnostics{impossible(err)}
 	}
+	if reason != "" {
+		w.shortfalls = []string{"The last refresh found less work than there is now. Plan with a refresh to see all of it."}
+	}
 
-	diags := diag.Diagnostics{w.summary(r.conditionsOf(ctx, w))}
+	facts := r.conditionsOf(ctx, w)
+	facts.limit = b.text(g, e.creates, isRefreshed)
+	diags := diag.Diagnostics{w.summary(facts)}
 	diags.Append(w.fullDisks()...)
 	diags.Append(r.run.Report(w.risks(ctx, r.run)...)...)
 	return diags
 }
 
+// readForPlan returns the cluster as the refresh has seen it, because that bounds the apply. Without a refresh, it
+// reads the cluster.
+func (r *Resource) readForPlan(ctx context.Context, g goal, e earlier) (c *cluster, isRefreshed bool, err error) {
+	if snapshot := r.run.Plan().Balance.Load(); snapshot != nil {
+		c, err = readRest(ctx, r.kafka(), *snapshot, g, e)
+		return c, true, err
+	}
+	c, err = readCluster(ctx, r.kafka(), g, e)
+	return c, false, err
+}
+
 // conditionsOf reads the rates and the permission with which the work would be done.
 func (r *Resource) conditionsOf(ctx context.Context, w *work) conditions {
-	c := conditions{applies: true, throttle: r.run.Reassignment.ThrottleBytesPerSecond, isThrottleUnknown: r.run.ThrottleUnknown}
+	c := conditions{throttle: r.run.Reassignment.ThrottleBytesPerSecond, isThrottleUnknown: r.run.ThrottleUnknown}
 	c.isDenied = w.isPending() && isDenied(ctx, r.kafka())
 
 	if c.throttle > 0 && len(w.jobs()) > 0 {
 		well := w.brokersWhere(func(b *broker) bool { return b.trouble == "" })
-		c.limits = throttle.ReadLimits(ctx, r.kafka(), well, c.throttle, w.rates, w.resumedBrokers())
+		c.limits = throttle.ReadLimits(ctx, r.kafka(), well, c.throttle, w.earlierApply())
 	}
 	return c
 }
 
-// resumedBrokers returns the brokers whose throttle rates an interrupted apply may have set.
-func (w *work) resumedBrokers() []int32 {
+// earlierApply returns the signs of an interrupted apply whose throttle rates the next one takes over.
+func (w *work) earlierApply() (e throttle.EarlierApply) {
+	if len(w.rates) > 0 {
+		e.Noted = w.rates
+	}
+
 	resumed := map[int32]bool{}
 	for p := range w.partitions {
-		if p.isMoving || p.topic.hasLeftThrottle {
+		if w.awaits(p) {
+			e.Moves = append(e.Moves, p.moveTo(p.target))
+		}
+		if w.awaits(p) || p.topic.hasLeftThrottle {
 			for _, id := range p.Replicas {
 				resumed[id] = true
 			}
 		}
 	}
-	return w.brokersWhere(func(b *broker) bool { return resumed[b.id] })
+	e.Resumed = w.brokersWhere(func(b *broker) bool { return resumed[b.id] })
+	return e
 }
 
 const deniedText = "Moving replicas and electing leaders needs ALTER on Cluster, which the principal of this provider lacks."
@@ -71,13 +100,13 @@ func isDenied(ctx context.Context, kafka Kafka) bool {
 }
 
 // explainShortfalls returns the warning of a plan without changes whose goal is not reached.
-func (r *Resource) explainShortfalls(ctx context.Context, g goal) diag.Diagnostics {
-	c, err := readCluster(ctx, r.kafka(), g.keep)
+func (r *Resource) explainShortfalls(ctx context.Context, g goal, e earlier) diag.Diagnostics {
+	c, _, err := r.readForPlan(ctx, g, e)
 	if err != nil {
 		return diag.Diagnostics{readFailure(err)}
 	}
 
-	// If work has come up since the refresh, the next plan shows it.
+	// If work has come up since the last refresh, the next one shows it.
 	if w, err := decide(c, g, nil); err == nil && !w.isPending() && len(w.shortfalls) > 0 {
 		return diag.Diagnostics{w.summary(conditions{})}
 	}
@@ -108,16 +137,12 @@ func impossible(err error) diag.Diagnostic {
 		display.Sentence(display.Capitalize(err.Error()))+" List fewer brokers in brokers_to_empty and cordoned, or add a broker.")
 }
 
-// fullDisks returns an error for each broker that has no room for the result. The executor also checks each copy, and
-// lets it wait for the moves that free space.
+// fullDisks returns an error for each broker that has no room for the replicas of the brokers to empty.
 func (w *work) fullDisks() (diags diag.Diagnostics) {
-	for _, load := range w.loads() {
-		growth := load.in - load.removed
-		if free := w.brokers[load.id].free; free >= 0 && growth > free {
-			diags.AddError(fmt.Sprintf("Broker %d has too little disk space", load.id), fmt.Sprintf(
-				"It has %s left, and the balance adds %s to it. Free disk space, add the broker to cordoned, or lower its capacity.",
-				display.Bytes(free), display.Bytes(growth)))
-		}
+	for _, shortage := range w.preview.Full {
+		diags.AddError(fmt.Sprintf("Broker %d has too little disk space", shortage.Broker), fmt.Sprintf(
+			"%s. Kafka takes a full directory offline with all its replicas. Free disk space or add a broker, "+
+				"or take %s out of brokers_to_empty.", display.Capitalize(shortage.String()), brokerList(w.goal.toEmpty)))
 	}
 	return diags
 }

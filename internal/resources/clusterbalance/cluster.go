@@ -23,6 +23,12 @@ type cluster struct {
 	// topics are in order of their names. The hidden ones come last.
 	topics []*topic
 	health kafkaapi.Health
+	dirs   reassign.LogDirs
+	racks  reassign.Racks
+	// registered are the brokers that the cluster lists, also those that are down and have no replica.
+	registered []kafkaapi.Broker
+	// cancellations are the reassignments that count as cancelled, in order of their topics.
+	cancellations []cancellation
 	// completion says which replicas a reassignment waits for.
 	completion placement.Completion
 	// elects: the cluster elects leaders on request.
@@ -40,9 +46,9 @@ type broker struct {
 	// trouble says why the broker cannot take replicas, as in "is down". It is empty if the broker is well.
 	trouble    string
 	isCordoned bool
-	// volume and free are the bytes of its disks, -1 if they are unknown.
-	volume, free int64
-	dirs         []kafkaapi.LogDir
+	// volume is the bytes of its disks, -1 if they are unknown.
+	volume int64
+	dirs   []kafkaapi.LogDir
 }
 
 type topic struct {
@@ -51,6 +57,8 @@ type topic struct {
 	partitions []*partition
 	isKept     bool
 	isHidden   bool
+	// ownConfigs are those of the throttle and of min.insync.replicas that are set on the topic.
+	ownConfigs map[string]string
 	// hasLeftThrottle: it lists throttled replicas of partitions that are not being moved.
 	hasLeftThrottle bool
 	// minInSync is unknown if configsErr is set.
@@ -64,12 +72,34 @@ type partition struct {
 	// former and target are the replicas before and after a reassignment in progress. Otherwise they are the same.
 	former, target []int32
 	isMoving       bool
+	// isOwn: an apply of the balance has begun its reassignment.
+	isOwn bool
 	// size is that of one replica, -1 if it is unknown.
 	size      int64
 	unhealthy []int32
 }
 
-func (p *partition) String() string { return fmt.Sprintf("%s-%d", p.topic.Name, p.Partition) }
+func (p *partition) String() string { return p.id().String() }
+
+// partitionID identifies a partition in all readings.
+type partitionID struct {
+	topic  string
+	number int32
+}
+
+func (id partitionID) String() string { return fmt.Sprintf("%s-%d", id.topic, id.number) }
+
+func (p *partition) id() partitionID { return partitionID{p.topic.Name, p.Partition} }
+
+// moveTo returns the reassignment that ends with these replicas.
+func (p *partition) moveTo(next []int32) reassign.Move {
+	return reassign.Move{Topic: p.topic.Name, Partition: p.Partition, From: p.former, To: next, InFlight: p.isMoving}
+}
+
+// isThrottled reports whether the topic lists a replica of the partition as throttled.
+func (p *partition) isThrottled() bool {
+	return throttle.LeftOn(p.topic.ownConfigs, func(other int32) bool { return other != p.Partition })
+}
 
 // isHealthy reports whether a broker has a good copy of the partition, or has none yet.
 func (p *partition) isHealthy(id int32) bool { return !slices.Contains(p.unhealthy, id) }
@@ -81,6 +111,7 @@ func (p *partition) isOn(ids []int32) bool {
 
 func newCluster(r reading, keep configset.Globs) *cluster {
 	c := &cluster{brokers: map[int32]*broker{}, health: kafkaapi.NewHealth(r.Brokers, r.LogDirs), elects: r.elects}
+	c.dirs, c.racks, c.registered = reassign.LogDirsOf(r.LogDirs), reassign.RacksOf(r.Brokers), r.Brokers
 	c.completion = reassign.CompletionOf(kafkaapi.TopicState{Awaited: r.awaited})
 	for _, b := range r.Brokers {
 		c.brokers[b.ID] = newBroker(b, r.LogDirs)
@@ -102,7 +133,7 @@ func newCluster(r reading, keep configset.Globs) *cluster {
 }
 
 func newBroker(listed kafkaapi.Broker, responses []kafkaapi.BrokerLogDirs) *broker {
-	b := &broker{id: listed.ID, rack: listed.Rack, isListed: true, isLive: !listed.Fenced, volume: -1, free: -1}
+	b := &broker{id: listed.ID, rack: listed.Rack, isListed: true, isLive: !listed.Fenced, volume: -1}
 	i := slices.IndexFunc(responses, func(response kafkaapi.BrokerLogDirs) bool { return response.Broker == b.id })
 
 	switch {
@@ -123,13 +154,7 @@ func newBroker(listed kafkaapi.Broker, responses []kafkaapi.BrokerLogDirs) *brok
 		return b
 	}
 
-	b.volume, b.free = 0, 0
-	for _, dir := range b.dirs {
-		b.volume += dir.TotalBytes
-		if !dir.Cordoned {
-			b.free += dir.UsableBytes
-		}
-	}
+	b.volume = reassign.Capacity(b.dirs)
 	return b
 }
 
@@ -146,7 +171,7 @@ func (c *cluster) matchBrokersToReplicas() {
 	maps.DeleteFunc(c.brokers, func(id int32, b *broker) bool { return !b.isLive && !inUse[id] })
 	for id := range inUse {
 		if c.brokers[id] == nil {
-			c.brokers[id] = &broker{id: id, trouble: "is down", volume: -1, free: -1}
+			c.brokers[id] = &broker{id: id, trouble: "is down", volume: -1}
 		}
 	}
 }
@@ -205,6 +230,7 @@ func (t *topic) setConfigs(described kafkaapi.EntityConfigs) {
 			own[config.Name] = config.Value
 		}
 	}
+	t.ownConfigs = own
 	t.hasLeftThrottle = throttle.LeftOn(own, func(p int32) bool { _, isMoving := t.Moving[p]; return isMoving })
 
 	t.minInSync, _ = kafkaapi.FindConfig(described.Configs, keyMinInSync) // a cluster without this config has no minimum
@@ -286,17 +312,28 @@ func (c *cluster) brokersWhere(meets func(*broker) bool) (ids []int32) {
 }
 
 // volumes returns the known sizes of the brokers' disks, or nil unless all brokers that are well report them.
+//
+// Directories with the same total and free bytes count as one volume, and so do the empty disks of a new broker.
+// Brokers whose directories have the same sizes therefore all get the largest result among them.
 func (c *cluster) volumes() map[int32]int64 {
 	volumes := map[int32]int64{}
 	for id, b := range c.brokers {
-		if b.volume > 0 {
-			volumes[id] = b.volume
-		} else if b.trouble == "" {
+		if b.volume <= 0 && b.trouble == "" {
 			return nil
+		}
+		for _, other := range c.brokers {
+			if b.volume > 0 && slices.EqualFunc(b.dirs, other.dirs, haveSameSize) {
+				volumes[id] = max(volumes[id], other.volume)
+			}
 		}
 	}
 	return volumes
 }
+
+func haveSameSize(a, b kafkaapi.LogDir) bool { return a.TotalBytes == b.TotalBytes }
+
+// lacksRack reports whether a live broker has no rack although others have one.
+func (c *cluster) lacksRack(b *broker) bool { return b.isLive && b.rack == "" && len(c.racks) > 0 }
 
 // isSettled reports whether a later description shows the same replicas, and whether the brokers have created
 // the logs of new partitions.

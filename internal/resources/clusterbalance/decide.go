@@ -18,10 +18,18 @@ type work struct {
 	goal goal
 	// options are those of the goal with the facts of the cluster.
 	options placement.Options
+	// isUnwell: a broker is not well, so the work only empties and demotes.
+	isUnwell bool
 
 	// moves has the new replicas of the partitions that change. holds has those that cannot move now.
 	moves map[*partition][]int32
 	holds map[*partition]hold
+	// preview has the cost of the moves, and of the reassignments in progress that the apply waits for.
+	preview reassign.Preview
+	// cramped has the directories that could not take the part of their broker. hasDropped: moves did not fit even
+	// after the planner had given these brokers less.
+	cramped    map[int32]string
+	hasDropped bool
 	// rates are the throttle rates of earlier applies that can be removed, because their brokers are live.
 	rates throttle.Rates
 	// shortfalls say which parts of the goal the moves do not reach, and why.
@@ -31,21 +39,24 @@ type work struct {
 // decide returns the work that a goal needs. noted are the throttle rates that earlier applies have left. The error
 // says why the goal is impossible.
 func decide(c *cluster, g goal, noted throttle.Rates) (*work, error) {
-	w := &work{cluster: c, goal: g, options: optionsFor(c, g), rates: maps.Clone(noted)}
-	maps.DeleteFunc(w.rates, func(id int32, _ [2]int64) bool { return c.brokers[id] == nil || !c.brokers[id].isLive })
+	c.assumeCancellations(g.toEmpty)
+	w := &work{cluster: c, goal: g, options: optionsFor(c, g), rates: maps.Clone(noted), cramped: map[int32]string{}}
+	maps.DeleteFunc(w.rates, func(id int32, _ [2]int64) bool { return c.isDown(id) })
 
-	w.holds = w.findHolds()
-	plan, err := placement.PlanCluster(w.plannerTopics(), w.listedBrokers(), w.options)
+	w.isUnwell, w.holds = len(c.unwell(g)) > 0, w.findHolds()
+	plan, err := w.planMoves()
 	if err != nil {
 		return nil, err
 	}
 
-	w.moves = w.changesOf(plan)
-	w.dropUnsafeMoves()
 	w.demoteLeaders()
 	w.shortfalls = w.explain(plan.Shortfalls)
 	return w, nil
 }
+
+// negligibleBytes is a distance from a broker's share that is worth no move. Without it, a few records would
+// take a new cluster out of any tolerance.
+const negligibleBytes = 1 << 20
 
 // optionsFor adds the brokers that are cordoned in Kafka or not well, and the sizes of the volumes.
 func optionsFor(c *cluster, g goal) placement.Options {
@@ -54,16 +65,21 @@ func optionsFor(c *cluster, g goal) placement.Options {
 	options.Faulty = c.brokersWhere(func(b *broker) bool { return b.isLive && b.trouble != "" })
 	options.Cordoned = slices.Concat(g.Cordoned, c.brokersWhere(func(b *broker) bool { return b.isCordoned }))
 	options.Completion = c.completion
+	options.NegligibleBytes, options.AvoidWithoutRack = negligibleBytes, true
 	if len(g.Capacity) == 0 {
-		options.Capacity = c.volumes()
+		options.Capacity, options.EqualLeaders = c.volumes(), true
 	}
 
-	// The size and the load of a broker that restarts are unknown. Without it, the average of the others shifts by
-	// less than the tolerance, so twice the tolerance moves nothing in a cluster that was even.
-	if len(placement.Added(slices.Concat(g.toEmpty, g.Cordoned), slices.Concat(options.Down, options.Faulty))) > 0 {
-		options.Tolerance = min(2*options.Tolerance, 1)
+	// The others would be evened out for a cluster that is another one after a restart.
+	if options.Scope == placement.Everything && len(c.unwell(g)) > 0 {
+		options.Scope = placement.EmptyAndDemote
 	}
 	return options
+}
+
+// unwell returns the brokers that are not well, unless the goal has taken them out of the balance.
+func (c *cluster) unwell(g goal) []int32 {
+	return placement.Added(slices.Concat(g.toEmpty, g.Cordoned), c.brokersWhere(func(b *broker) bool { return b.trouble != "" }))
 }
 
 // listedBrokers returns the brokers that may keep their replicas.
@@ -165,12 +181,17 @@ func (w *work) nextLeader(p *partition) int32 {
 	isGood := func(id int32) bool { return p.isHealthy(id) || !slices.Contains(p.former, id) }
 
 	switch {
-	case w.elects && !p.topic.isKept && !p.topic.isHidden && isGood(next[0]) && !w.isDemoted(next[0]):
+	case w.mayElect(p) && (!p.isMoving || w.awaits(p)) && isGood(next[0]) && !w.isDemoted(next[0]):
 		return next[0]
 	case p.Leader < 0 || slices.Contains(next, p.Leader):
 		return p.Leader
 	}
 	return next[max(slices.IndexFunc(next, isGood), 0)] // Kafka's choice when it removes the leader
+}
+
+// mayElect reports whether an apply makes the first replica of a partition its leader.
+func (w *work) mayElect(p *partition) bool {
+	return w.elects && !p.topic.isKept && !p.topic.isHidden && (!w.isUnwell || w.isDemoted(p.Leader))
 }
 
 func (w *work) isDemoted(id int32) bool { return slices.Contains(w.goal.Demoted, id) }
@@ -191,24 +212,25 @@ func (w *work) isCordoned(replicas []int32) bool {
 func (w *work) elections() kafkaapi.TopicPartitions {
 	elections := kafkaapi.TopicPartitions{}
 	for p := range w.partitions {
-		if first := p.target[0]; w.elects && w.mayChange(p) && p.Leader != first && w.mayLead(p, first) {
+		if first := p.target[0]; w.mayElect(p) && !p.isMoving && p.Leader != first && w.mayLead(p, first) {
 			elections[p.topic.Name] = append(elections[p.topic.Name], p.Partition)
 		}
 	}
 	return elections
 }
 
-// jobs returns a job of the executor for each topic that has moves, reassignments in progress or a throttle to remove.
+// jobs returns a job of the executor for each topic that has moves, reassignments to wait for or a throttle to remove.
 func (w *work) jobs() (jobs []reassign.Job) {
+	removesThrottles := w.removesThrottles()
 	for _, t := range w.topics {
 		if t.isKept || t.isHidden {
 			continue
 		}
 
-		job := reassign.Job{Topic: t.Name, TopicID: t.ID}
+		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}}
 		for _, p := range t.partitions {
-			if _, changes := w.moves[p]; changes || p.isMoving {
-				job.Moves = append(job.Moves, reassign.Move{Partition: p.Partition, From: p.former, To: w.next(p), InFlight: p.isMoving})
+			if _, changes := w.moves[p]; changes || w.awaits(p) {
+				job.Moves, job.Optional[p.Partition] = append(job.Moves, p.moveTo(w.next(p))), w.isOptional(p)
 			}
 		}
 		if len(w.rates) > 0 {
@@ -216,23 +238,24 @@ func (w *work) jobs() (jobs []reassign.Job) {
 		}
 
 		// The executor removes rates for the job of any topic.
-		if len(job.Moves) > 0 || t.hasLeftThrottle || len(jobs) == 0 && len(w.rates) > 0 {
+		if len(job.Moves) > 0 || t.hasLeftThrottle && removesThrottles || len(jobs) == 0 && len(w.rates) > 0 {
 			jobs = append(jobs, job)
 		}
 	}
 	return jobs
 }
 
+// removesThrottles reports whether throttled replicas that nothing needs are work. Another tool removes those of its
+// finished partitions when all have ended.
+func (w *work) removesThrottles() bool { return len(w.rates) > 0 || !w.hasForeignMoves() }
+
 // isPending reports whether an apply has something to do.
-func (w *work) isPending() bool { return len(w.jobs()) > 0 || len(w.elections()) > 0 }
+func (w *work) isPending() bool {
+	return len(w.cancellations) > 0 || len(w.jobs()) > 0 || len(w.elections()) > 0
+}
 
 // copies returns the brokers that get a new replica of a partition by a move of this apply.
 func (w *work) copies(p *partition) []int32 { return placement.Added(p.target, w.moves[p]) }
 
 // bytesToCopy returns the size of the new replicas, without those of reassignments in progress.
-func (w *work) bytesToCopy() (bytes int64) {
-	for p := range w.moves {
-		bytes += p.size * int64(len(w.copies(p)))
-	}
-	return bytes
-}
+func (w *work) bytesToCopy() int64 { return w.preview.Bytes }

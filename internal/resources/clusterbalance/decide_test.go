@@ -29,6 +29,8 @@ type described struct {
 	unlisted                      bool
 	cordoned                      []int32
 	moving                        map[int32]kafkaapi.Reassignment
+	// own: an apply of the balance has begun the reassignments.
+	own bool
 	// leaders has those that are not the first replica in sync.
 	leaders map[int32]int32
 	awaited kafkaapi.Awaited
@@ -79,7 +81,7 @@ func (d described) logDirs(id int32) kafkaapi.BrokerLogDirs {
 		return kafkaapi.BrokerLogDirs{Broker: id, Err: kafkaapi.ErrBrokerUnavailable}
 	}
 
-	dir := kafkaapi.LogDir{TotalBytes: d.volumes[id] * gib, UsableBytes: d.volumes[id] * gib, Cordoned: slices.Contains(d.cordoned, id)}
+	dir := kafkaapi.LogDir{Path: "/a", TotalBytes: d.volumes[id] * gib, UsableBytes: d.volumes[id] * gib, Cordoned: slices.Contains(d.cordoned, id)}
 	if slices.Contains(d.failed, id) {
 		return kafkaapi.BrokerLogDirs{Broker: id, Dirs: []kafkaapi.LogDir{dir, {Path: "/b", Err: errors.New("offline")}}}
 	}
@@ -94,7 +96,12 @@ func (d described) logDirs(id int32) kafkaapi.BrokerLogDirs {
 
 func (d described) decide(t *testing.T, g goal) *work {
 	t.Helper()
-	w, err := decide(newCluster(d.reading(), g.keep), g, nil)
+	c := newCluster(d.reading(), g.keep)
+	for p := range c.partitions {
+		p.isOwn = d.own && p.isMoving
+	}
+
+	w, err := decide(c, g, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -308,6 +315,8 @@ func TestMovingPartitionKeepsItsTarget(t *testing.T) {
 	d := onBrokers(3, 1, []int32{3, 1}, []int32{1})
 	d.moving = map[int32]kafkaapi.Reassignment{0: {Replicas: []int32{3, 1}, Adding: []int32{3}, Removing: []int32{1}}}
 
+	d.own = true
+
 	w := d.decide(t, emptying(3))
 	move := w.jobs()[0].Moves[0]
 	if !move.InFlight || !slices.Equal(move.From, []int32{1}) || !slices.Equal(move.To, []int32{3}) {
@@ -381,12 +390,5 @@ func TestNotedRates(t *testing.T) {
 		if isDown := d.down != nil; err != nil || w.isPending() == isDown || (outcomes{}.rates(noted, w.rates) != nil) != isDown {
 			t.Errorf("With the brokers %v down: %+v, %v", d.down, w.jobs(), err)
 		}
-	}
-}
-
-func TestElectionsAreSplit(t *testing.T) {
-	batches := batchesOf(kafkaapi.TopicPartitions{"a": make([]int32, 1500), "b": make([]int32, 501)})
-	if len(batches) != 3 || len(batches[1]["a"]) != 500 || len(batches[1]["b"]) != 500 || len(batches[2]["b"]) != 1 {
-		t.Errorf("There are %d batches", len(batches))
 	}
 }

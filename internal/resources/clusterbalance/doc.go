@@ -9,6 +9,10 @@
 //	read.go        reads the cluster
 //	cluster.go     the facts of one reading: brokers, partitions, sizes and health
 //	decide.go      the moves, elections and throttles that are pending
+//	space.go       the moves that fit on the disks
+//	purposes.go    the reason for each copy
+//	running.go     the reassignments in progress: its own, those of other tools, and those to cancel
+//	bound.go       the most that an apply may do after its plan
 //	holds.go       the partitions that cannot move now
 //	shortfalls.go  the parts of the goal that are not reached, with their reasons
 //	checks.go      the problems that stop a plan or an apply

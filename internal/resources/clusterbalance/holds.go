@@ -23,7 +23,8 @@ const (
 
 // holdTexts follow the name of a partition.
 var holdTexts = map[hold]string{
-	heldByMove:       "keeps the target of its reassignment. Apply again when that has ended.",
+	heldByMove: "keeps the target of its reassignment. Apply again when that has ended, " +
+		"or cancel it with kafka-reassign-partitions.sh --cancel.",
 	heldByPermission: `is hidden from the principal of this provider. Grant DESCRIBE on Topic "*".`,
 	heldByHealth:     "cannot move safely while it has an unhealthy replica (unhealthy_replica)",
 	heldBySize:       "has an unknown size, so it could exceed max_bytes or fill a disk. Check its brokers.",
@@ -31,10 +32,16 @@ var holdTexts = map[hold]string{
 		"or lower the replication factor.",
 }
 
-func (w *work) findHolds() map[*partition]hold {
-	accepting := w.brokersWhere(func(b *broker) bool {
-		return b.trouble == "" && !slices.Contains(w.options.Cordoned, b.id) && !slices.Contains(w.goal.toEmpty, b.id)
+// accepting returns the brokers that may get replicas.
+func (w *work) accepting() []int32 {
+	return w.brokersWhere(func(b *broker) bool {
+		isListed := slices.Contains(w.options.Cordoned, b.id) || slices.Contains(w.goal.toEmpty, b.id)
+		return b.trouble == "" && !isListed && !w.lacksRack(b)
 	})
+}
+
+func (w *work) findHolds() map[*partition]hold {
+	accepting := w.accepting()
 
 	holds := map[*partition]hold{}
 	for p := range w.partitions {
@@ -75,15 +82,6 @@ func (w *work) isTooUnhealthy(p *partition) bool {
 	}
 
 	staying := placement.Added(w.goal.toEmpty, p.unhealthy)
-	hasUnknownRack := w.hasRacks() && slices.ContainsFunc(staying, func(id int32) bool { return !w.brokers[id].isListed })
+	hasUnknownRack := len(w.racks) > 0 && slices.ContainsFunc(staying, func(id int32) bool { return !w.brokers[id].isListed })
 	return len(p.unhealthy) == len(p.Replicas) || hasUnknownRack || len(staying) > 0 && w.completion == placement.AllInSync
-}
-
-func (c *cluster) hasRacks() bool {
-	for _, b := range c.brokers {
-		if b.rack != "" {
-			return true
-		}
-	}
-	return false
 }

@@ -3,11 +3,9 @@
 package clusterbalance
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -20,19 +18,16 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
-// skipChecksAdvice matches the executor's advice about an attribute that this resource does not have.
-var skipChecksAdvice = regexp.MustCompile(`, or add \w+ to skip_checks`)
-
 // outcome is how the job of one topic ended.
 type outcome struct {
 	reassign.Outcome
-	topic string
-	err   error
+	job reassign.Job
+	err error
 }
 
 // notStarted returns the outcome of a job that the executor never got.
 func notStarted(job reassign.Job, err error) outcome {
-	o := outcome{Outcome: reassign.Outcome{Throttle: job.Throttle}, topic: job.Topic, err: err}
+	o := outcome{Outcome: reassign.Outcome{Throttle: job.Throttle}, job: job, err: err}
 	for _, move := range job.Moves {
 		if move.InFlight {
 			o.InFlight = append(o.InFlight, move.Partition)
@@ -44,25 +39,30 @@ func notStarted(job reassign.Job, err error) outcome {
 }
 
 // problems returns why the job failed, except for an interruption. A topic that was deleted or moved meanwhile is no
-// problem: the next round starts from the cluster as it is then.
+// problem, and neither is a disk that has become too full for an optional move: the next round starts from the
+// cluster as it is then.
 func (o outcome) problems() (texts []string) {
-	add := func(text string) { texts = append(texts, fmt.Sprintf("Topic %q: %s", o.topic, display.Sentence(text))) }
+	add := func(text string) {
+		texts = append(texts, fmt.Sprintf("Topic %q: %s", o.job.Topic, display.Sentence(text)))
+	}
 
 	if _, isGone := errors.AsType[*reassign.GoneError](o.err); isGone {
 		return nil
 	}
 	if _, isStalled := errors.AsType[*reassign.StalledError](o.err); isStalled {
-		add("The reassignment has stalled: " + o.err.Error())
+		add(reassign.StopText(o.err) + " If a broker is gone for good, add it to brokers_to_empty.")
 	} else if o.err != nil && diagnostics.Interruption(o.err) == "" {
 		add(explain(o.err))
 	}
 
 	rejected := maps.Clone(o.Rejected)
-	maps.DeleteFunc(rejected, func(_ int32, err error) bool {
-		return errors.Is(err, reassign.ErrMoved) || errors.Is(err, kafkaapi.ErrUnknownTopic)
+	maps.DeleteFunc(rejected, func(p int32, err error) bool {
+		obstacle, isObstacle := errors.AsType[*reassign.ObstacleError](err)
+		lacksSpace := isObstacle && obstacle.Check == reassign.CheckDiskSpace && o.job.Optional[p]
+		return lacksSpace || errors.Is(err, reassign.ErrMoved) || errors.Is(err, kafkaapi.ErrUnknownTopic)
 	})
 	if len(rejected) > 0 {
-		add(skipChecksAdvice.ReplaceAllString(rejected.Error(), "") + ". " + diagnostics.Remedy(rejected))
+		add(rejected.Error() + ". " + diagnostics.Remedy(rejected))
 	}
 
 	if len(o.Kept) > 0 {
@@ -93,6 +93,17 @@ func (all outcomes) rates(noted, given throttle.Rates) throttle.Rates {
 	return left
 }
 
+// addRunning adds the targets of the reassignments that go on in Kafka.
+func (all outcomes) addRunning(moving map[string][]int32) {
+	for _, o := range all {
+		for _, move := range o.job.Moves {
+			if slices.Contains(o.InFlight, move.Partition) {
+				moving[partitionID{o.job.Topic, move.Partition}.String()] = move.To
+			}
+		}
+	}
+}
+
 // diagnostics returns at most one warning and one error for all topics.
 func (all outcomes) diagnostics() (diags diag.Diagnostics) {
 	var warnings, problems []string
@@ -101,10 +112,8 @@ func (all outcomes) diagnostics() (diags diag.Diagnostics) {
 		warnings = append(warnings, o.Warnings...)
 		problems = append(problems, o.problems()...)
 
-		if errors.Is(o.err, context.Canceled) {
-			interruption = "The apply was interrupted. "
-		} else if errors.Is(o.err, context.DeadlineExceeded) {
-			interruption = "Timed out (see the timeouts block). "
+		if diagnostics.Interruption(o.err) != "" {
+			interruption = reassign.StopText(o.err) + " "
 		}
 	}
 

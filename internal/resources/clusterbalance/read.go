@@ -37,14 +37,18 @@ type reading struct {
 // errCannotMove means that the cluster cannot move replicas, or does not show them.
 var errCannotMove = errors.New("it does not list, show or reassign replicas as Kafka does since version 2.4")
 
-// readCluster reads all brokers and topics. It fails unless it knows the reassignments in progress, and the sizes on
-// at least one broker.
-func readCluster(ctx context.Context, kafka Kafka, keep configset.Globs) (*cluster, error) {
+// readCluster reads all brokers and topics.
+func readCluster(ctx context.Context, kafka Kafka, g goal, e earlier) (*cluster, error) {
 	snapshot, err := overview.Read(ctx, kafka)
 	if err != nil {
 		return nil, err
 	}
+	return readRest(ctx, kafka, snapshot, g, e)
+}
 
+// readRest adds to a snapshot the facts that depend on the goal. It fails unless the snapshot has the reassignments in
+// progress, and the sizes on at least one broker.
+func readRest(ctx context.Context, kafka Kafka, snapshot overview.Snapshot, g goal, e earlier) (*cluster, error) {
 	abilities := kafka.Abilities()
 	if !abilities.Reassigns || errors.Is(snapshot.MovingErr, kafkaapi.ErrUnsupported) ||
 		slices.ContainsFunc(snapshot.Topics, kafkaapi.TopicDescription.HidesReplicas) {
@@ -61,8 +65,11 @@ func readCluster(ctx context.Context, kafka Kafka, keep configset.Globs) (*clust
 	r := reading{Snapshot: snapshot, awaited: kafka.Awaited(), elects: abilities.ElectsLeaders}
 	r.hidden = readHidden(ctx, kafka, snapshot)
 	// The throttles come last. If a reassignment ends in between, they do not look as if they had been forgotten.
-	r.configs = readConfigs(ctx, kafka, snapshot.Topics, keep)
-	return newCluster(r, keep), ctx.Err()
+	r.configs = readConfigs(ctx, kafka, snapshot.Topics, g.keep)
+
+	c := newCluster(r, g.keep)
+	e.recognize(ctx, kafka, c, g)
+	return c, ctx.Err()
 }
 
 // sizesError returns the error of a broker if none has described its log directories.
@@ -109,10 +116,10 @@ const (
 
 // readSettled is readCluster for an apply. Kafka removes a finished reassignment from its list a moment before all
 // brokers show the final replicas. Until then the partition seems to have more replicas, and a move would keep them.
-func readSettled(ctx context.Context, kafka Kafka, keep configset.Globs) (c *cluster, err error) {
+func readSettled(ctx context.Context, kafka Kafka, g goal, e earlier) (c *cluster, err error) {
 	reads := 0
 	err = poll.Until(ctx, settlePause, settlePause, func() (isSettled bool, err error) {
-		if c, err = readCluster(ctx, kafka, keep); err != nil {
+		if c, err = readCluster(ctx, kafka, g, e); err != nil {
 			return false, err
 		}
 

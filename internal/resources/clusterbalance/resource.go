@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
@@ -37,13 +38,22 @@ type Resource struct {
 
 const privateKey = "balance"
 
-// private is stored in private state. It is empty for a balanced cluster.
+// private is stored in private state. Its size depends on the brokers, not on the topics.
 type private struct {
 	// Throttle has the rates that an apply set and did not remove.
 	Throttle throttle.Rates `json:"throttle,omitzero"`
+	// Moving has the target of each reassignment that an apply has left running, by topic and partition.
+	Moving map[string][]int32 `json:"moving,omitempty"`
+	// Reviewed is the finding of the last refresh, unless an apply has come after it.
+	Reviewed *reviewed `json:"reviewed,omitempty"`
 	// FallsShort: the last refresh found that the goal is not reached, and that no apply can change that. A plan
 	// without changes then reads the cluster to give the reasons.
 	FallsShort bool `json:"falls_short,omitempty"`
+}
+
+// earlier returns the signs of the balance's own reassignments.
+func (r *Resource) earlier(noted private, creates bool) earlier {
+	return earlier{rates: noted.Throttle, moving: noted.Moving, throttle: r.run.Reassignment.ThrottleBytesPerSecond, creates: creates}
 }
 
 // New returns a resource that is not configured.
@@ -84,18 +94,23 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	noted, diags := shared.ReadPrivate[private](ctx, req.Private, privateKey)
 	resp.Diagnostics.Append(diags...)
-	resp.Diagnostics.Append(r.run.ClaimBalance(shared.PlannedOwner(ctx, typeName, req, resp), plan.keep())...)
+	resp.Diagnostics.Append(r.run.ClaimBalance(shared.PlannedOwner(ctx, typeName, req, resp), plan.keep(), plan.closed())...)
+
+	if req.State.Raw.IsNull() {
+		noted = private{} // a replacement gets the private state of the former resource, and its apply does not
+	}
+	e := r.earlier(noted, req.State.Raw.IsNull())
 
 	switch {
 	case resp.Diagnostics.HasError():
 	case !needsApply(plan, state):
 		if noted.FallsShort && r.run.ChecksRisks() {
-			resp.Diagnostics.Append(r.explainShortfalls(ctx, plan.goal())...)
+			resp.Diagnostics.Append(r.explainShortfalls(ctx, plan.goal(), e)...)
 		}
 	case r.run.Kafka == nil || !plan.isKnown(ctx):
 		resp.Diagnostics.Append(r.unknownMoves()...)
 	case r.run.ChecksRisks(): // otherwise the apply follows at once, and makes the same checks
-		resp.Diagnostics.Append(r.review(ctx, plan.goal(), noted.Throttle)...)
+		resp.Diagnostics.Append(r.review(ctx, plan.goal(), e, boundOf(noted, plan, state))...)
 	}
 }
 
@@ -118,13 +133,17 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		return
 	}
 
-	a := &applying{run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), creates: true}
+	a := r.newApplying(plan, r.earlier(private{}, true), bound{})
 	a.balance(limited)
 	if resp.Diagnostics.Append(a.diags...); resp.Diagnostics.HasError() {
 		return
 	}
 	resp.Diagnostics.Append(resp.State.Set(ctx, plan)...)
-	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, private{Throttle: a.rates})...)
+	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, private{Throttle: a.rates, Moving: a.moving})...)
+}
+
+func (r *Resource) newApplying(plan model, e earlier, b bound) *applying {
+	return &applying{run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), earlier: e, bound: b}
 }
 
 // Update balances the cluster. After an error, state keeps the former goal and says that work is pending.
@@ -144,9 +163,9 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	}
 
 	if needsApply(plan, state) {
-		a := &applying{run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), rates: noted.Throttle}
+		a := r.newApplying(plan, r.earlier(noted, false), boundOf(noted, plan, state))
 		a.balance(limited)
-		noted.Throttle = a.rates
+		noted.Throttle, noted.Moving, noted.Reviewed = a.rates, a.moving, nil
 		resp.Diagnostics.Append(a.diags...)
 	}
 	if resp.Diagnostics.HasError() {
@@ -159,7 +178,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, noted)...)
 }
 
-// Read sets balanced for the goal in state.
+// Read sets balanced for the goal in state, and notes the bound of the next apply.
 func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
 	var state model
 	resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
@@ -171,17 +190,25 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 		return
 	}
 
-	g := state.goal()
-	c, err := readCluster(ctx, r.kafka(), g.keep)
+	snapshot, err := overview.Read(ctx, r.kafka())
+	var c *cluster
+	if err == nil {
+		c, err = readRest(ctx, r.kafka(), snapshot, state.goal(), r.earlier(noted, false))
+	}
 	if err != nil {
 		resp.Diagnostics.Append(readFailure(err))
 		return
 	}
+	r.run.Plan().Balance.Store(&snapshot)
+	noted.Moving, noted.Reviewed = c.ownMoves(), newReviewed(c)
 
 	// The plan reports an impossible goal, because the configuration may have corrected it.
-	w, err := decide(c, g, noted.Throttle)
+	w, err := decide(c, state.goal(), noted.Throttle)
 	isBalanced := err == nil && !w.isPending()
 	noted.FallsShort = isBalanced && len(w.shortfalls) > 0
+	if err == nil {
+		noted.Reviewed.Bytes = w.bytesToCopy()
+	}
 
 	resp.Diagnostics.Append(resp.State.SetAttribute(ctx, path.Root(attrBalanced), isBalanced)...)
 	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, noted)...)

@@ -215,12 +215,18 @@ func (m model) keep() runstate.Keep {
 	return keep
 }
 
-// idsOf returns the broker IDs of a set, ascending.
+// closed returns the brokers that get no replicas or no leaders, as far as they are known.
+func (m model) closed() runstate.ClosedBrokers {
+	return runstate.ClosedBrokers{ToEmpty: idsOf(m.BrokersToEmpty), Cordoned: idsOf(m.Cordoned), Demoted: idsOf(m.Demoted)}
+}
+
+// idsOf returns the known broker IDs of a set, ascending.
 func idsOf(set types.Set) []int32 {
 	var ids []int32
 	for _, value := range set.Elements() {
-		id, _ := value.(types.Int32)
-		ids = append(ids, id.ValueInt32())
+		if id, _ := value.(types.Int32); !id.IsUnknown() {
+			ids = append(ids, id.ValueInt32())
+		}
 	}
 	slices.Sort(ids)
 	return ids

@@ -16,21 +16,21 @@ import (
 // are the shortfalls of the planner. It judges emptied and demoted brokers again, because it also knows the leaders
 // and the moves that were dropped.
 func (w *work) explain(planned []placement.Shortfall) []string {
-	texts := slices.Concat(w.notEmptied(planned), w.notDemoted())
+	texts := slices.Concat(w.notEmptied(planned), w.notDemoted(), w.hiddenLeaders())
 
 	for _, s := range planned {
 		if s.Kind != placement.NotEmptied && s.Kind != placement.NotDemoted {
 			texts = append(texts, w.withHolds(s, func(*partition) bool { return true }))
 		}
 	}
-	return slices.Concat(texts, w.troubles(), w.hiddenTopics())
+	return slices.Concat(texts, w.fullDirs(planned), w.troubles(), w.withoutRack(), w.hiddenTopics())
 }
 
 // notEmptied names the brokers to empty that keep replicas.
 func (w *work) notEmptied(planned []placement.Shortfall) []string {
 	left := map[int32]bool{}
 	for p := range w.partitions {
-		for _, id := range w.next(p) {
+		for _, id := range w.remaining(p) {
 			if slices.Contains(w.goal.toEmpty, id) {
 				left[id] = true
 			}
@@ -47,7 +47,17 @@ func (w *work) notEmptied(planned []placement.Shortfall) []string {
 		}
 	}
 	s.Reasons = slices.Concat(s.Reasons, []placement.Reason{placement.ByMoving})
-	return []string{w.withHolds(s, func(p *partition) bool { return p.isOn(s.Brokers) })}
+	return []string{w.withHolds(s, func(p *partition) bool {
+		return slices.ContainsFunc(w.remaining(p), func(id int32) bool { return left[id] })
+	})}
+}
+
+// remaining returns the brokers that may have a replica of a partition when the apply ends.
+func (w *work) remaining(p *partition) []int32 {
+	if p.isMoving && !w.awaits(p) {
+		return slices.Concat(p.former, p.target)
+	}
+	return w.next(p)
 }
 
 // withHolds returns the text of a shortfall. The planner takes all held partitions for moving ones, so the reasons
@@ -119,15 +129,40 @@ func (w *work) notDemoted() []string {
 		brokerList(slices.Sorted(maps.Keys(leaders))), strings.Join(slices.Sorted(maps.Keys(reasons)), " "))}
 }
 
-// troubles names the brokers that are not well, unless the configuration has taken them out of the balance.
-func (w *work) troubles() (texts []string) {
-	for _, b := range w.sortedBrokers() {
-		if b.trouble != "" && !slices.Contains(w.goal.toEmpty, b.id) && !slices.Contains(w.goal.Cordoned, b.id) {
-			texts = append(texts, fmt.Sprintf("Broker %d %s, so it keeps its replicas and gets no new ones, and the "+
-				"tolerance is doubled. Bring it back, or add it to brokers_to_empty if it is gone for good.", b.id, b.trouble))
+// hiddenLeaders names the demoted brokers that have replicas of topics whose leaders are unknown.
+func (w *work) hiddenLeaders() []string {
+	var brokers []int32
+	for _, l := range w.loads() {
+		if l.hasHidden && w.isDemoted(l.id) {
+			brokers = append(brokers, l.id)
 		}
 	}
+	if len(brokers) == 0 {
+		return nil
+	}
+
+	return []string{fmt.Sprintf("Leaders of hidden topics may remain on demoted %s, because the principal of this provider "+
+		`may not describe these topics. Grant DESCRIBE on Topic "*".`, brokerList(brokers))}
+}
+
+// troubles names the brokers that are not well, unless the configuration has taken them out of the balance.
+func (w *work) troubles() (texts []string) {
+	for _, id := range w.unwell(w.goal) {
+		texts = append(texts, fmt.Sprintf("Broker %d %s, so it keeps its replicas, and the balance only empties and demotes brokers. "+
+			"Bring it back, or add it to brokers_to_empty if it is gone for good.", id, w.brokers[id].trouble))
+	}
 	return texts
+}
+
+// withoutRack names the brokers that get no replicas because they have no rack.
+func (w *work) withoutRack() []string {
+	brokers := placement.Added(slices.Concat(w.goal.toEmpty, w.goal.Cordoned), w.brokersWhere(w.lacksRack))
+	if len(brokers) == 0 {
+		return nil
+	}
+
+	return []string{fmt.Sprintf("No replica moves to %s, because broker.rack is not set there and other brokers have a rack. "+
+		"A partition could end up twice in one zone. Set broker.rack, and restart the broker.", brokerList(brokers))}
 }
 
 func (w *work) hiddenTopics() []string {

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
@@ -28,8 +28,8 @@ type conditions struct {
 	throttle          int64
 	isThrottleUnknown bool
 	limits            map[int32]throttle.Limits
-	// applies: the plan has a change, so an apply follows.
-	applies bool
+	// limit says what limits the apply. It is empty if the plan has no change.
+	limit string
 	// isDenied: the principal may not move replicas.
 	isDenied bool
 }
@@ -38,10 +38,18 @@ type conditions struct {
 type load struct {
 	id            int32
 	before, after placement.Load
-	// in and out are the bytes that it has yet to receive and to send, removed those that it deletes.
-	in, out, removed int64
 	// isIncomplete: it has a replica of unknown size, which adds no bytes.
 	isIncomplete bool
+	// hasHidden: it has a replica of a hidden topic, and may be its leader.
+	hasHidden bool
+}
+
+// leadersText returns the leaders before and after.
+func (l *load) leadersText() string {
+	if l.hasHidden {
+		return fmt.Sprintf("%d+ -> %d+", l.before.Leaders, l.after.Leaders)
+	}
+	return fmt.Sprintf("%d -> %d", l.before.Leaders, l.after.Leaders)
 }
 
 // bytesText returns the bytes before and after.
@@ -73,18 +81,11 @@ func (w *work) loads() []*load {
 			of(id).before.Replicas++
 			of(id).before.Bytes += size
 			of(id).isIncomplete = of(id).isIncomplete || p.size < 0
-			if !slices.Contains(next, id) {
-				of(id).removed += size
-			}
+			of(id).hasHidden = of(id).hasHidden || p.topic.isHidden
 		}
 		for _, id := range next {
 			of(id).after.Replicas++
 			of(id).after.Bytes += size
-			if !slices.Contains(p.former, id) {
-				missing := max(size-max(w.brokers[id].sizeOf(p.topic.Name, p.Partition), 0), 0)
-				of(id).in += missing
-				of(p.Leader).out += missing
-			}
 		}
 	}
 	return loads
@@ -92,11 +93,9 @@ func (w *work) loads() []*load {
 
 // summary returns the one warning of a plan. Its length depends on the brokers, not on the topics.
 func (w *work) summary(c conditions) diag.Diagnostic {
-	loads := w.loads()
-	paragraphs := slices.Concat([]string{w.steps(loads, c), w.table(loads)}, w.shortfalls, w.notes(loads, c))
-	if c.applies {
-		paragraphs = append(paragraphs, "Apply computes the moves again, with the topics and sizes of that moment. "+
-			"Topics that this plan creates are not counted here.")
+	paragraphs := slices.Concat([]string{w.steps(c), w.table(w.loads())}, w.shortfalls, w.notes(c))
+	if c.limit != "" {
+		paragraphs = append(paragraphs, c.limit)
 	}
 
 	title := planSummary
@@ -107,15 +106,15 @@ func (w *work) summary(c conditions) diag.Diagnostic {
 }
 
 // steps says what the apply does, and how long it takes.
-func (w *work) steps(loads []*load, c conditions) string {
+func (w *work) steps(c conditions) string {
 	if !w.isPending() {
 		return "No replica moves, and no leader changes."
 	}
 
 	var moving, leaders int64
-	hasThrottle := len(w.rates) > 0
+	hasThrottle := false
 	for p := range w.partitions {
-		if p.isMoving && !p.topic.isKept {
+		if w.awaits(p) {
 			moving++
 		}
 		if p.Leader != w.nextLeader(p) {
@@ -125,41 +124,41 @@ func (w *work) steps(loads []*load, c conditions) string {
 	}
 
 	sentences := []string{w.copiesText(moving)}
+	if racks := w.preview.RacksText(); racks != "" {
+		sentences = append(sentences, racks)
+	}
+	if n := len(w.cancellations); n > 0 {
+		sentences = append(sentences, fmt.Sprintf("Apply cancels %s to a broker that is down and in brokers_to_empty.",
+			display.Count(n, "reassignment")))
+	}
 	if moving > 0 {
 		sentences = append(sentences, fmt.Sprintf("Apply waits for %s in progress.", display.Count(moving, "reassignment")))
 	}
 	if leaders > 0 {
 		sentences = append(sentences, fmt.Sprintf("The leader of %s changes.", display.Count(leaders, "partition")))
 	}
-	if hasThrottle {
+	if len(w.rates) > 0 || hasThrottle && w.removesThrottles() {
 		sentences = append(sentences, "Apply removes the throttle of earlier reassignments.")
 	}
-	if slices.ContainsFunc(loads, func(l *load) bool { return l.in > 0 }) {
-		sentences = append(sentences, durationText(loads, c))
+	if w.preview.Bytes+w.preview.BytesLeft > 0 {
+		sentences = append(sentences, w.durationText(c))
 	}
 	return strings.Join(sentences, " ")
 }
 
 func (w *work) copiesText(moving int64) string {
-	var replicas int64
-	for p := range w.moves {
-		replicas += int64(len(w.copies(p)))
-	}
-
 	switch {
-	case replicas == 0 && moving > 0:
+	case w.preview.Replicas == 0 && moving > 0:
 		return "Apply starts no further copy."
-	case replicas == 0:
+	case w.preview.Replicas == 0:
 		return "No replica is copied."
 	}
-	return fmt.Sprintf("Apply copies %s in %s.", display.Bytes(w.bytesToCopy()), display.Count(replicas, "replica"))
+	return fmt.Sprintf("Apply copies %s in %s%s.",
+		display.Bytes(w.bytesToCopy()), display.Count(w.preview.Replicas, "replica"), w.purposesText())
 }
 
-// maxCopySeconds is a hundred years, which a time.Duration can hold.
-const maxCopySeconds = 100 * 365 * 24 * 3600
-
-// durationText estimates the time of the slowest broker. The throttle limits what each one receives and sends.
-func durationText(loads []*load, c conditions) string {
+// durationText gives the time of the copies.
+func (w *work) durationText(c conditions) string {
 	switch {
 	case c.isThrottleUnknown:
 		return "The throttle is not known yet."
@@ -167,19 +166,9 @@ func durationText(loads []*load, c conditions) string {
 		return "The provider sets no throttle: brokers copy as fast as they can, unless another tool has set one."
 	}
 
-	seconds := 1.0
-	var others []int32
-	for _, l := range loads {
-		limit := c.limits[l.id]
-		seconds = max(seconds, float64(l.in)/float64(cmp.Or(limit.In, c.throttle)), float64(l.out)/float64(cmp.Or(limit.Out, c.throttle)))
-		if limit.Others && l.in+l.out > 0 {
-			others = append(others, l.id)
-		}
-	}
-
-	duration := time.Duration(min(seconds, maxCopySeconds) * float64(time.Second)).Round(time.Second)
-	text := fmt.Sprintf("With the throttle of %s/s, this takes at least %s.", display.Bytes(c.throttle), duration)
-	if len(others) > 0 {
+	text := fmt.Sprintf("With the throttle of %s/s, this takes at least %s.",
+		display.Bytes(c.throttle), w.preview.Duration(c.throttle, c.limits))
+	if others := slices.DeleteFunc(w.preview.Brokers(), func(id int32) bool { return !c.limits[id].Others }); len(others) > 0 {
 		text += fmt.Sprintf(" On %s, a rate that was set outside Terraform applies instead.", brokerList(others))
 	}
 	return text
@@ -197,8 +186,8 @@ func (w *work) table(loads []*load) string {
 			full = fmt.Sprintf("%.0f -> %.0f", 100*float64(l.before.Bytes)/capacity, 100*float64(l.after.Bytes)/capacity)
 		}
 
-		fmt.Fprintf(columns, "%d\t%d -> %d\t%d -> %d\t%s\t%s\t\n", l.id, l.before.Replicas, l.after.Replicas,
-			l.before.Leaders, l.after.Leaders, l.bytesText(), full)
+		fmt.Fprintf(columns, "%d\t%d -> %d\t%s\t%s\t%s\t\n", l.id, l.before.Replicas, l.after.Replicas,
+			l.leadersText(), l.bytesText(), full)
 	}
 
 	_ = columns.Flush() // a strings.Builder does not fail
@@ -206,9 +195,16 @@ func (w *work) table(loads []*load) string {
 }
 
 // notes returns the facts that a reader of the table needs, and that are no shortfall.
-func (w *work) notes(loads []*load, c conditions) (notes []string) {
-	var unknownSizes, lastCopies int64
+func (w *work) notes(c conditions) (notes []string) {
+	for _, overfill := range w.preview.Overfills {
+		notes = append(notes, overfill.OverfillText()+" Free disk space, or add a broker.")
+	}
+
+	var unknownSizes, lastCopies, foreign int64
 	for p := range w.partitions {
+		if p.isMoving && !p.isOwn {
+			foreign++
+		}
 		if p.size < 0 {
 			unknownSizes++
 		}
@@ -220,13 +216,17 @@ func (w *work) notes(loads []*load, c conditions) (notes []string) {
 	if unknownSizes > 0 {
 		notes = append(notes, fmt.Sprintf("The bytes with a + leave out %s of unknown size.", display.Count(unknownSizes, "partition")))
 	}
+	if foreign > 0 {
+		notes = append(notes, fmt.Sprintf("Another tool seems to be moving %s. The table counts the new replicas. "+
+			"Apply does not wait for them, and leaves their throttle.", display.Count(foreign, "partition")))
+	}
 	if lastCopies > 0 {
 		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s without a healthy replica on another broker "+
 			"that may lead. Those can go offline when you stop these brokers.", display.Count(lastCopies, "partition")))
 	}
-	if absent := w.absentBrokers(loads); len(absent) > 0 {
+	if absent := w.absentBrokers(); len(absent) > 0 {
 		notes = append(notes, fmt.Sprintf("The configuration names %s, which the cluster shows neither as live nor with "+
-			"replicas. Check the IDs.", brokerList(absent)))
+			"replicas. Remove the ID of a broker that you have retired, and correct any other.", brokerList(absent)))
 	}
 	if c.isDenied {
 		notes = append(notes, deniedText+" The apply needs it.")
@@ -234,13 +234,13 @@ func (w *work) notes(loads []*load, c conditions) (notes []string) {
 	return append(notes, w.unreadConfigs()...)
 }
 
-// absentBrokers returns the IDs of the goal that have no effect.
-func (w *work) absentBrokers(loads []*load) []int32 {
+// absentBrokers returns the IDs of the goal that the cluster does not know.
+func (w *work) absentBrokers() []int32 {
 	named := slices.Concat(w.goal.toEmpty, w.goal.Cordoned, w.goal.Demoted)
 	slices.Sort(named)
 
 	return slices.DeleteFunc(slices.Compact(named), func(id int32) bool {
-		return slices.ContainsFunc(loads, func(l *load) bool { return l.id == id })
+		return w.brokers[id] != nil || slices.ContainsFunc(w.registered, func(b kafkaapi.Broker) bool { return b.ID == id })
 	})
 }
 
