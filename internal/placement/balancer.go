@@ -24,6 +24,7 @@ type balancer struct {
 type partition struct {
 	number  int
 	slots   []int // the broker of each slot, -1 before fill
+	places  []int // the index of each slot in the list of its broker, while the partition is registered
 	fixed   []int // the brokers of the replicas that do not move
 	brokers set   // the brokers of all replicas
 	allowed set   // the brokers that the slots may use
@@ -221,7 +222,9 @@ func (b *balancer) destinations(p *partition, slot int) set {
 // register makes the slots of the partition available for moves.
 func (b *balancer) register(i int) {
 	p := &b.partitions[i]
+	p.places = p.places[:0]
 	for s, from := range p.slots {
+		p.places = append(p.places, len(b.at[from]))
 		b.at[from] = append(b.at[from], slotRef{i, s})
 		b.addLinks(p, s, 1)
 	}
@@ -233,7 +236,8 @@ func (b *balancer) unregister(i int) {
 	p := &b.partitions[i]
 	for s, from := range p.slots {
 		list := b.at[from]
-		list[slices.Index(list, slotRef{i, s})] = list[len(list)-1]
+		last := list[len(list)-1]
+		list[p.places[s]], b.partitions[last.partition].places[last.slot] = last, p.places[s]
 		b.at[from] = list[:len(list)-1]
 		b.addLinks(p, s, -1)
 	}
