@@ -17,7 +17,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/schemajson"
 )
 
-const lastRelease = "c3d8f94"
+const lastRelease = "0267cbb6"
 
 // Nothing of the released schema disappears, changes its type or becomes required.
 func TestReleasedSchemaStays(t *testing.T) {
@@ -26,7 +26,7 @@ func TestReleasedSchemaStays(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, release := range []string{"76c035a", lastRelease} {
+	for _, release := range []string{"76c035a", "c3d8f94", lastRelease} {
 		for _, change := range breakingChanges(releasedSchema(t, release), parseSchema(t, current.Bytes())) {
 			t.Errorf("Since %s: %s", release, change)
 		}

@@ -42,7 +42,9 @@ func TestAccReleasedState(t *testing.T) {
 	// With another rate than the recorded one, only private state shows that the provider set the throttle.
 	w.Write("provider.tf", cli.ProviderBlock(h.Requests.BootstrapServers(), "reassignment = { throttle_bytes_per_second = 2000000 }"))
 
-	moving := map[string][]string{"8fab436": {"events"}, "76c035a": {"events", "orders"}, "c3d8f94": {"events", "orders"}}
+	moving := map[string][]string{
+		"8fab436": {"events"}, "76c035a": {"events", "orders"}, "c3d8f94": {"events", "orders"}, "0267cbb6": {"events", "orders"},
+	}
 	for release, topics := range moving {
 		t.Log("The state of", release)
 		w.Write("main.tf", releasedFile(t, release, "main.tf"))
