@@ -5,7 +5,14 @@ package faults
 import (
 	"cmp"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
+	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -17,7 +24,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// documented are the error codes that Kafka 4.4 returns for each request of the provider, according to
+// documented are the error codes that Kafka 4.4 returns for the requests that factRequests lacks, according to
 // org.apache.kafka.common.requests, KafkaApis and ControllerApis. The requests that open a connection
 // (ApiVersions and those of SASL) are in TestConnections of the package provider.
 var documented = map[kmsg.Key]string{
@@ -54,7 +61,51 @@ var documented = map[kmsg.Key]string{
 // everywhere are codes that a broker can return to any request.
 const everywhere = "UNKNOWN_SERVER_ERROR"
 
+// requestsOfTheProvider returns the keys of all values of the type api in the source of kafkaapi.
+func requestsOfTheProvider(t *testing.T) (keys []kmsg.Key) {
+	t.Helper()
+	paths, _ := filepath.Glob("../../internal/kafkaapi/*.go") // the pattern is valid
+
+	for _, path := range slices.DeleteFunc(paths, func(path string) bool { return strings.HasSuffix(path, "_test.go") }) {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for node := range ast.Preorder(file) {
+			if literal, ok := node.(*ast.CompositeLit); ok && literal.Type != nil && types.ExprString(literal.Type) == "api" {
+				keys = append(keys, keyOf(t, literal))
+			}
+		}
+	}
+	return keys
+}
+
+func keyOf(t *testing.T, request *ast.CompositeLit) kmsg.Key {
+	t.Helper()
+	for _, element := range request.Elts {
+		if field, ok := element.(*ast.KeyValueExpr); ok && types.ExprString(field.Key) == "key" {
+			if key, err := strconv.ParseInt(types.ExprString(field.Value), 10, 16); err == nil {
+				return kmsg.Key(key)
+			}
+		}
+	}
+	t.Fatal("A value of the type api has no number as its key")
+	return 0
+}
+
+// Each request in the source has its codes in a table, and each code has a reaction.
 func TestErrorCodesAreComplete(t *testing.T) {
+	sent := append(requestsOfTheProvider(t), kmsg.DescribeCluster) // The transport sends this one by itself.
+	tested := slices.AppendSeq(slices.Collect(maps.Keys(documented)), maps.Keys(factRequests))
+	for _, key := range slices.Concat(sent, tested) {
+		if !slices.Contains(tested, key) {
+			t.Errorf("Add the error codes of %s to documented or to factRequests", key.Name())
+		}
+		if !slices.Contains(sent, key) {
+			t.Errorf("The provider does not send %s", key.Name())
+		}
+	}
+
 	for request, codes := range documented {
 		for _, code := range strings.Fields(codes + " " + everywhere) {
 			found := 0
@@ -313,7 +364,8 @@ func (r trial) run(t *testing.T) {
 		t.Errorf("The provider does not read whether Kafka has made the change:\n%s", h.Requests)
 	}
 	for _, q := range h.Requests.Requests() {
-		if _, known := documented[kmsg.Key(q.Key)]; !known && q.Key != int16(kmsg.ApiVersions) {
+		_, isFact := factRequests[kmsg.Key(q.Key)]
+		if _, known := documented[kmsg.Key(q.Key)]; !known && !isFact && q.Key != int16(kmsg.ApiVersions) {
 			t.Errorf("The table of reactions lacks the request %s", q)
 		}
 	}
@@ -323,12 +375,7 @@ func (r trial) run(t *testing.T) {
 // TestErrorCodes injects each code of the table into the responses of real brokers.
 func TestErrorCodes(t *testing.T) {
 	t.Parallel()
-	codes := map[string]*kerr.Error{}
-	for code := int16(-1); code < 1000; code++ {
-		if err, known := kerr.ErrorForCode(code).(*kerr.Error); known { //nolint:errorlint // it is not wrapped
-			codes[err.Message] = err
-		}
-	}
+	codes := codesByName()
 	for _, r := range reactions {
 		for _, reaction := range r.all {
 			for i, name := range strings.Fields(reaction.codes) {

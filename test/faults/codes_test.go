@@ -28,7 +28,7 @@ type reaction struct {
 	says  string
 }
 
-// reactions are those to the error codes of each request that the provider sends. level is where the
+// reactions are those to the error codes of each request that factRequests lacks. level is where the
 // response has the code, see [testbed.SetCode]. documented has the codes that Kafka can return.
 var reactions = []struct {
 	request kmsg.Key
