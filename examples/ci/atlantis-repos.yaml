@@ -20,6 +20,8 @@ workflows:
             name: KAFKA_PROTECTED_PRINCIPALS
             value: User:terraform-apply
         - init
+        # Only the built-in step plan selects the workspace by itself.
+        - run: terraform$ATLANTIS_TERRAFORM_VERSION workspace select -no-color -or-create "$WORKSPACE"
         - run: sh /etc/atlantis/summary.sh Plan "terraform$ATLANTIS_TERRAFORM_VERSION" plan -input=false -json -out="$PLANFILE"
         - run: sh /etc/atlantis/summary.sh Changes "terraform$ATLANTIS_TERRAFORM_VERSION" show -no-color "$PLANFILE"
     apply:

@@ -11,6 +11,7 @@ permissions:
   contents: read
 
 env:
+  TERRAFORM_VERSION: 1.14.0 # exact, because only the version that saved a plan can apply it
   KAFKA_BOOTSTRAP_SERVERS: kafka-1.example.com:9093,kafka-2.example.com:9093
   KAFKA_CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw
   KAFKA_TLS_ENABLED: "true"
@@ -26,14 +27,15 @@ jobs:
       KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
       KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
     steps:
-      - uses: actions/checkout@v4
-      - uses: hashicorp/setup-terraform@v3
+      - uses: actions/checkout@v7
+      - uses: hashicorp/setup-terraform@v4
         with:
+          terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
       - run: terraform init -input=false
       - run: sh ci/summary.sh Plan terraform plan -input=false -json -out=kafka.tfplan
       - run: sh ci/summary.sh Changes terraform show -no-color kafka.tfplan
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: github.event_name == 'push'
         with:
           name: plan
@@ -49,11 +51,12 @@ jobs:
       KAFKA_SASL_USERNAME: terraform-apply
       KAFKA_SASL_PASSWORD: ${{ secrets.KAFKA_APPLY_PASSWORD }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: hashicorp/setup-terraform@v3
+      - uses: actions/checkout@v7
+      - uses: hashicorp/setup-terraform@v4
         with:
+          terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: plan
       - run: terraform init -input=false
@@ -68,12 +71,14 @@ jobs:
       KAFKA_SASL_USERNAME: terraform-plan
       KAFKA_SASL_PASSWORD: ${{ secrets.KAFKA_PLAN_PASSWORD }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: hashicorp/setup-terraform@v3
+      - uses: actions/checkout@v7
+      - uses: hashicorp/setup-terraform@v4
         with:
+          terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
       - run: terraform init -input=false
-      - run: terraform state pull > state.json
+      - run: terraform show -json > state.json
       - run: >-
           sh ci/summary.sh "Unmanaged objects" .terraform/providers/*/kafka-layout/kafka/*/*/terraform-provider-kafka*
           export -list -managed state.json -exclude-regex '-(changelog|repartition)$'
+          -exclude-regex '(?i)-subscription-(registration|response)(-[0-9]+)?-topic$'

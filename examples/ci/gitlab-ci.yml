@@ -1,5 +1,5 @@
 image:
-  name: hashicorp/terraform:1.14
+  name: hashicorp/terraform:1.14.0 # exact, because only the version that saved a plan can apply it
   entrypoint: [""]
 
 variables:
@@ -52,10 +52,11 @@ unmanaged:
   script:
     - apk add --no-cache jq
     - terraform init -input=false
-    - terraform state pull > state.json
+    - terraform show -json > state.json
     - >-
       sh ci/summary.sh "Unmanaged objects" .terraform/providers/*/kafka-layout/kafka/*/*/terraform-provider-kafka*
       export -list -managed state.json -exclude-regex '-(changelog|repartition)$'
+      -exclude-regex '(?i)-subscription-(registration|response)(-[0-9]+)?-topic$'
   artifacts:
     when: always
     paths: [summary.txt]
