@@ -231,6 +231,7 @@ linters:
             - github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi
             - github.com/kafka-layout/terraform-provider-kafka/internal/poll
             - github.com/kafka-layout/terraform-provider-kafka/internal/display
+            - github.com/kafka-layout/terraform-provider-kafka/internal/inputfile
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
               desc: kafkaapi is the bottom layer
@@ -248,6 +249,7 @@ linters:
           list-mode: lax
           allow:
             - github.com/kafka-layout/terraform-provider-kafka/internal/provider/credentials
+            - github.com/kafka-layout/terraform-provider-kafka/internal/inputfile
             - github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka

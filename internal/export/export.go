@@ -21,6 +21,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
 )
 
 // Exit codes of the command.
@@ -56,19 +57,22 @@ func Run(ctx context.Context, version string, args []string, stdout, out io.Writ
 
 // run reads all kinds, and then writes the files or prints the list.
 func (o *options) run(ctx context.Context, version string, stdout, out io.Writer) (code int, err error) {
-	e := &export{options: *o, out: out, providers: configuresProviders(o.dir)}
+	e := &export{options: *o, out: out}
+	if e.providers, err = configuresProviders(o.dir); err != nil && !o.list {
+		return Failed, err
+	}
 	if e.managed, err = readManaged(o.states); err != nil {
 		return Failed, err
 	}
-	if err := o.checkFiles(); err != nil {
+	if err := e.checkFiles(); err != nil {
 		return Failed, err
 	}
 
-	if e.from, err = connect(ctx, version, e.warn); err != nil {
-		return Failed, err
-	}
-	id, err := e.from.id(ctx)
+	id, err := e.connect(ctx, version)
 	if err != nil {
+		if note := provider.UnreadBlock(".", o.dir); note != "" {
+			err = fmt.Errorf("%w\n\n%s", err, note)
+		}
 		return Failed, err
 	}
 
@@ -91,6 +95,14 @@ func (o *options) run(ctx context.Context, version string, stdout, out io.Writer
 		return e.printList(ctx, stdout)
 	}
 	return e.writeFiles(id)
+}
+
+// connect logs in, and returns the ID of the cluster.
+func (e *export) connect(ctx context.Context, version string) (id string, err error) {
+	if e.from, err = connect(ctx, version, e.warn); err != nil {
+		return "", err
+	}
+	return e.from.id(ctx)
 }
 
 // writeFiles writes the objects that were found, and returns the exit code.
@@ -125,28 +137,28 @@ func (e *export) writeFiles(clusterID string) (int, error) {
 }
 
 // checkFiles returns an error if the export would overwrite files.
-func (o *options) checkFiles() error {
+func (e *export) checkFiles() error {
 	var existing []string
-	for _, k := range o.kinds {
+	for _, k := range e.kinds {
 		configuration, imports := k.fileNames()
 		for _, name := range []string{configuration, imports} {
-			if _, err := os.Stat(filepath.Join(o.dir, name)); err == nil {
+			if _, err := os.Stat(filepath.Join(e.dir, name)); err == nil {
 				existing = append(existing, name)
 			}
 		}
 	}
-	if _, err := os.Stat(filepath.Join(o.dir, providerFile)); err == nil && configuresProviders(o.dir) == "" {
+	if _, err := os.Stat(filepath.Join(e.dir, providerFile)); err == nil && e.providers == "" {
 		existing = append(existing, providerFile)
 	}
-	if len(existing) == 0 || o.force || o.list {
+	if len(existing) == 0 || e.force || e.list {
 		return nil
 	}
 
 	remedy := "Choose another directory with -dir"
-	if len(o.states) == 0 { // Otherwise, the files may declare the managed objects.
+	if len(e.states) == 0 { // Otherwise, the files may declare the managed objects.
 		remedy += ", or overwrite the files with -force"
 	}
-	return fmt.Errorf("%s has %s already. %s", o.dir, strings.Join(existing, ", "), remedy)
+	return fmt.Errorf("%s has %s already. %s", e.dir, strings.Join(existing, ", "), remedy)
 }
 
 // warnOfReplacedFiles warns if -force overwrites resources with a file that lacks the managed objects.

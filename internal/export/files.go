@@ -3,8 +3,8 @@
 package export
 
 import (
+	"cmp"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
 )
 
 // file is a file to write.
@@ -113,25 +114,12 @@ func providerBlock(clusterID string, unmanaged []string) file {
 
 // configuresProviders returns the name of a file in a directory that has required_providers, which a module
 // can have only once, or a provider block for Kafka. It is empty if there is none.
-func configuresProviders(dir string) string {
-	paths, _ := fs.Glob(os.DirFS(filepath.Clean(dir)), "*.tf") // the pattern is valid
-	for _, path := range paths {
-		text, err := os.ReadFile(filepath.Join(dir, path))
-		if err != nil {
-			continue
-		}
-		f, _ := hclwrite.ParseConfig(text, path, hcl.InitialPos)
-		if f == nil {
-			continue
-		}
-		for _, block := range f.Body().Blocks() {
-			isProvider := block.Type() == "provider" && len(block.Labels()) == 1 && block.Labels()[0] == "kafka"
-			if isProvider || block.Type() == "terraform" && block.Body().FirstMatchingBlock("required_providers", nil) != nil {
-				return path
-			}
-		}
+func configuresProviders(dir string) (string, error) {
+	found, err := provider.FindBlocks(dir)
+	if err != nil {
+		return "", fmt.Errorf("%w. Choose another directory with -dir", err)
 	}
-	return ""
+	return cmp.Or(found.RequiredProviders, found.Provider), nil
 }
 
 // write writes a file as a whole or not at all.

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/hashicorp/hcl/v2"
@@ -52,13 +53,14 @@ func TestProviderBlockIsWrittenIfThereIsNone(t *testing.T) {
 	for text, configured := range map[string]bool{
 		"": false, "resource \"x\" \"y\" {}\n": false, "terraform {\n  backend \"s3\" {}\n}\n": false, "provider \"aws\" {}\n": false,
 		"terraform {\n  required_providers {}\n}\n": true, "provider \"kafka\" {}\n": true,
+		"# provider \"kafka\" {}\n": false, "provider \"kafka\" {}\n" + strings.Repeat("#", 2<<20): true,
 	} {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, "main.tf"), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := configuresProviders(dir); (got == "main.tf") != configured {
-			t.Errorf("configuresProviders = %q for %q", got, text)
+		if got, err := configuresProviders(dir); err != nil || (got == "main.tf") != configured {
+			t.Errorf("configuresProviders = %q for %.80q", got, text)
 		}
 	}
 	if n := len(blocks(t, providerBlock("id", []string{"a", "b"}))); n != 2 {

@@ -5,9 +5,12 @@ package export
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 )
 
 // identity names an object of a kind. It has the attributes of all identity schemas, so the identity of a
@@ -105,11 +108,22 @@ func readManaged(paths []string) (managed, error) {
 	m := managed{}
 	for _, path := range paths {
 		if err := m.addState(path); err != nil {
-			return nil, fmt.Errorf("cannot read the state %s: %w. "+
-				"Give -managed a file with the output of terraform state pull", shellPath(path), err)
+			return nil, fmt.Errorf("cannot read the state %s: %w. %s", shellPath(path), err, stateRemedy(err))
 		}
 	}
 	return m, nil
+}
+
+func stateRemedy(err error) string {
+	const remedy = "Give -managed a file with the output of terraform state pull"
+
+	if _, ok := errors.AsType[*inputfile.TooLargeError](err); ok {
+		return "Check the path. If it is a state, split it and repeat -managed"
+	}
+	if errors.Is(err, errEmpty) {
+		return remedy + ". If that prints nothing because there is no state yet, use terraform show -json"
+	}
+	return remedy
 }
 
 // kafkaProvider matches a provider with the name kafka in any namespace, so that forks of Mongey/kafka count. Its

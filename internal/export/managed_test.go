@@ -14,6 +14,8 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 )
 
 // mongeyState returns a state with the attributes that Mongey/kafka writes, in an encoding.
@@ -171,4 +173,14 @@ func FuzzReadManaged(f *testing.F) {
 			t.Errorf("The error quotes the state: %v", err)
 		}
 	})
+}
+
+func TestManaged_tooLargeFile(t *testing.T) {
+	path := save(t, "")
+	if err := os.Truncate(path, int64(inputfile.Terraform)+1); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := readManaged([]string{path}); err == nil || !strings.Contains(err.Error(), path+" is larger than the limit of 256 MiB") {
+		t.Errorf("The error is %v", err)
+	}
 }

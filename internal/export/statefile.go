@@ -15,6 +15,8 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 )
 
 // A state has secrets, so no error of this file quotes it, and none wraps an error of package json.
@@ -69,12 +71,16 @@ func readText(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, errDirectory
 	}
-	raw, err := os.ReadFile(path)
+	raw, err := inputfile.Terraform.Read(path)
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {
 		err = failed.Err // The caller names the file.
 	}
 	if err != nil {
 		return nil, err
+	}
+
+	if utf8.Valid(raw) && bytes.IndexByte(raw, 0) < 0 {
+		return bytes.TrimPrefix(raw, []byte("\ufeff")), nil // without a copy of a large file
 	}
 
 	// JSON begins with an ASCII character, so its zero byte shows UTF-16 that has no mark.
@@ -94,25 +100,35 @@ func readText(path string) ([]byte, error) {
 
 // topLevelKeys returns the keys of a JSON object in alphabetical order.
 func topLevelKeys(text []byte) ([]string, error) {
-	var value json.RawMessage
-	err := json.NewDecoder(bytes.NewReader(text)).Decode(&value)
+	var object map[string]skipped
+	err := json.Unmarshal(text, &object)
+	syntax, isInvalid := errors.AsType[*json.SyntaxError](err)
+
 	switch {
-	case errors.Is(err, io.EOF):
+	case len(bytes.TrimSpace(text)) == 0:
 		return nil, errEmpty
-	case errors.Is(err, io.ErrUnexpectedEOF):
+	case isInvalid && isCut(text, syntax):
 		return nil, errCut
 	case !utf8.Valid(text): // Package json would replace the bytes, and names would no longer match.
 		return nil, errEncoding
-	case !json.Valid(text):
+	case isInvalid:
 		return nil, errNotJSON
-	}
-
-	var object map[string]json.RawMessage
-	if json.Unmarshal(value, &object) != nil {
+	case err != nil:
 		return nil, errFormat
 	}
 	return slices.Sorted(maps.Keys(object)), nil
 }
+
+// isCut reports whether the only fault of a text is that it ends too early.
+func isCut(text []byte, syntax *json.SyntaxError) bool {
+	return syntax.Offset >= int64(len(text)) &&
+		errors.Is(json.NewDecoder(bytes.NewReader(text)).Decode(&skipped{}), io.ErrUnexpectedEOF)
+}
+
+// skipped is a JSON value that is not kept.
+type skipped struct{}
+
+func (*skipped) UnmarshalJSON([]byte) error { return nil }
 
 // instancesOfState reads a state file. It lists the resources of all modules in one array.
 func instancesOfState(text []byte) ([]instance, error) {

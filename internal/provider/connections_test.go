@@ -47,6 +47,7 @@ func TestConnections(t *testing.T) {
 	t.Run("renewal within an apply", h.renewsTokensWithinAnApply)
 	t.Run("errors", h.reportsErrors)
 	t.Run("terraform", h.connectsFromTerraform)
+	t.Run("guide", h.connectsAsInTheGuide)
 	t.Run("one error", h.failsOnce)
 	t.Run("log", h.hidesSecrets)
 }

@@ -16,6 +16,7 @@
 //	server.go            the server in front of terraform-plugin-framework, and why it is needed
 //	ballast.go           makes garbage collections rarer
 //	client.go            a client from the environment variables alone, for the status command
+//	blocks.go            finds the provider blocks of a directory, which the commands do not read
 //	list.go              terraform query: reads the objects that a list resource has found
 //	failedconnection.go  reports a failed connection once, not once for each resource
 package provider

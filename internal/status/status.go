@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
 )
 
@@ -56,8 +57,21 @@ func Run(ctx context.Context, args []string, out, errOut io.Writer) int {
 	return 1
 }
 
+// loginError means that the command could not connect with the settings of its environment.
+type loginError struct{ error }
+
+func (e loginError) Unwrap() error { return e.error }
+
 func errorText(s screen, err error) string {
-	return s.paragraph(bad, "Error: "+diagnostics.Reason(err, nil)+" "+diagnostics.Remedy(err))
+	text := s.paragraph(bad, "Error: "+diagnostics.Reason(err, nil)+" "+diagnostics.Remedy(err))
+	if !errors.As(err, &loginError{}) {
+		return text
+	}
+
+	if note := provider.UnreadBlock("."); note != "" {
+		text += "\n" + s.paragraph(notice, note)
+	}
+	return text
 }
 
 // parse sets the options. After -help it prints the usage and returns flag.ErrHelp.
@@ -86,12 +100,15 @@ func (c *command) run(ctx context.Context) error {
 		fmt.Fprint(c.errOut, screenOf(c.errOut).paragraph(notice, "Warning: "+text))
 	})
 	if err != nil {
-		return err
+		return loginError{err}
 	}
 	defer func() { _ = kafka.Close() }()
 
 	from := &reader{kafka: kafka}
 	first, err := from.read(ctx)
+	if errors.Is(err, kafkaapi.ErrConnect) {
+		return loginError{err}
+	}
 	if err != nil {
 		return err
 	}

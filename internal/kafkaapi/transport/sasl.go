@@ -12,6 +12,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/config"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 )
 
 // Mechanism is Kafka's name of a SASL mechanism.
@@ -147,7 +149,7 @@ var unusedOption = regexp.MustCompile(`(?m)^\s*dns_canonicalize_hostname\s*=.*$`
 
 // LoadConfig parses the file at ConfigPath.
 func (k *Kerberos) LoadConfig() (*config.Config, error) {
-	text, err := os.ReadFile(k.ConfigPath)
+	text, err := inputfile.Credentials.Read(k.ConfigPath)
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +159,7 @@ func (k *Kerberos) LoadConfig() (*config.Config, error) {
 // readableConfig returns the path of a krb5.conf that sarama can read: ConfigPath, or a temporary copy
 // without the unusedOption. When the copy is removed, a new connection replaces the renewal of a session.
 func (k *Kerberos) readableConfig() (path string, cleanUp func(), err error) {
-	text, err := os.ReadFile(k.ConfigPath)
+	text, err := inputfile.Credentials.Read(k.ConfigPath)
 	if err != nil || !unusedOption.Match(text) {
 		return k.ConfigPath, func() {}, err
 	}

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"unicode"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 )
 
 // byteOrderMark begins the text files of some Windows programs.
@@ -25,14 +27,19 @@ func ExpandHome(path string) string {
 	return path
 }
 
-// readFile returns the content of a file. Its error does not contain the path, which may be a secret that
-// was set in place of a path.
+// readFile returns the content of a file. Its error contains the path only if the file is too large. Any
+// other path may be a secret that was set in place of a path.
 func readFile(path string) ([]byte, error) {
-	content, err := os.ReadFile(ExpandHome(path))
+	content, err := inputfile.Credentials.Read(ExpandHome(path))
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {
 		err = failed.Err
 	}
 	return content, err
+}
+
+func isTooLarge(err error) bool {
+	_, ok := errors.AsType[*inputfile.TooLargeError](err)
+	return ok
 }
 
 // TokenFile is a file with one token that another program renews.
@@ -57,6 +64,8 @@ func (f *TokenFile) reload() error {
 	content, err := readFile(f.path)
 	token := strings.TrimSpace(strings.TrimPrefix(string(content), byteOrderMark))
 	switch {
+	case isTooLarge(err):
+		return err
 	case err != nil:
 		return fmt.Errorf("the file cannot be read: %w", err)
 	case token == "":

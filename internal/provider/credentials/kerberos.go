@@ -12,6 +12,7 @@ import (
 	krb5 "github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
@@ -68,6 +69,10 @@ func load[T any](name string, parse func(name string) (T, error)) (err error) {
 	if name == "" {
 		return nil
 	}
+	if err := inputfile.Credentials.Check(name); err != nil {
+		return err
+	}
+
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("the file %s is not of the expected format", name)

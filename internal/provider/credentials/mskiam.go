@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
+	"slices"
 	"time"
 
 	"github.com/aws/aws-msk-iam-sasl-signer-go/signer"
@@ -16,6 +18,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
@@ -39,6 +42,12 @@ type MSKIAM struct {
 // example in a pod with a web identity. Source reads the shared configuration files and does not
 // connect to AWS. Errors are *SettingError.
 func (m MSKIAM) Source(ctx context.Context) (kafkaapi.TokenSource, error) {
+	for _, path := range m.files() {
+		if err := inputfile.Credentials.Check(path); err != nil {
+			return nil, invalid("profile", "the AWS configuration cannot be loaded: %w", err)
+		}
+	}
+
 	// Amazon MSK ends a session when the credentials expire, and rejects a very short one.
 	renewEarly := func(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = 5 * time.Minute }
 	loaded, err := config.LoadDefaultConfig(ctx, config.WithCredentialsCacheOptions(renewEarly),
@@ -61,6 +70,17 @@ func (m MSKIAM) Source(ctx context.Context) (kafkaapi.TokenSource, error) {
 		}), renewEarly)
 	}
 	return source, nil
+}
+
+// files returns the paths that the AWS SDK may read. Some are empty.
+func (m MSKIAM) files() []string {
+	return slices.Concat(m.ConfigFiles, []string{
+		cmp.Or(os.Getenv("AWS_CONFIG_FILE"), config.DefaultSharedConfigFilename()),
+		cmp.Or(os.Getenv("AWS_SHARED_CREDENTIALS_FILE"), config.DefaultSharedCredentialsFilename()),
+		os.Getenv("AWS_CA_BUNDLE"),
+		os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE"),
+		os.Getenv("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"),
+	})
 }
 
 // explicitCredentials returns the credentials that replace the default chain, nil if there are none.

@@ -29,6 +29,9 @@ func (s input) read() (blocks []*pem.Block, isKeystore bool, err error) {
 	content := []byte(s.value)
 	if !strings.Contains(s.value, "-----BEGIN ") {
 		if content, err = readFile(s.value); err != nil {
+			if isTooLarge(err) {
+				return nil, false, invalid(s.setting, "%w", err)
+			}
 			if reason := explainBase64(s.value); reason != "" {
 				return nil, false, invalid(s.setting, "%s", reason)
 			}

@@ -1,0 +1,6 @@
+export KAFKA_BOOTSTRAP_SERVERS=kafka-1.example.com:9096
+export KAFKA_TLS_ENABLED=true
+export KAFKA_SASL_MECHANISM=GSSAPI
+export KAFKA_SASL_GSSAPI_REALM=EXAMPLE.COM
+export KAFKA_SASL_GSSAPI_USERNAME=terraform
+export KAFKA_SASL_GSSAPI_KEYTAB_PATH=/etc/security/keytabs/terraform.keytab

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package provider
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
+)
+
+// Blocks names the first files of a directory that configure providers. A name is empty if there is none.
+type Blocks struct {
+	// Provider has a provider block for Kafka.
+	Provider string
+	// RequiredProviders has the block required_providers, which a module can have only once.
+	RequiredProviders string
+}
+
+// FindBlocks looks through the configuration files of a directory. It skips those that it cannot open, and returns
+// an error only for one that is too large.
+func FindBlocks(dir string) (found Blocks, err error) {
+	names, _ := fs.Glob(os.DirFS(filepath.Clean(dir)), "*.tf") // the pattern is valid
+	for _, name := range names {
+		text, err := inputfile.Terraform.Read(filepath.Join(dir, name))
+		if tooLarge, ok := errors.AsType[*inputfile.TooLargeError](err); ok {
+			return found, tooLarge
+		}
+
+		hasProvider, hasRequired := blocksIn(text)
+		if hasProvider {
+			found.Provider = cmp.Or(found.Provider, name)
+		}
+		if hasRequired {
+			found.RequiredProviders = cmp.Or(found.RequiredProviders, name)
+		}
+	}
+	return found, nil
+}
+
+// maxParsed is the size up to which a file is parsed, which takes about a hundred times its size in memory.
+const maxParsed = 1 << 20
+
+var (
+	providerStart = regexp.MustCompile(`provider\s+"?kafka"?\s*\{`)
+	requiredStart = regexp.MustCompile(`required_providers\s*\{`)
+)
+
+// blocksIn reports which of the blocks a file has. In a large file, a block in a comment counts too.
+func blocksIn(text []byte) (hasProvider, hasRequired bool) {
+	if len(text) > maxParsed {
+		return providerStart.Match(text), requiredStart.Match(text)
+	}
+
+	file, _ := hclsyntax.ParseConfig(text, "", hcl.InitialPos) // After an error, it has the blocks that are valid.
+	body, ok := file.Body.(*hclsyntax.Body)
+	if !ok {
+		return false, false
+	}
+
+	isRequired := func(b *hclsyntax.Block) bool { return b.Type == "required_providers" }
+	for _, b := range body.Blocks {
+		hasProvider = hasProvider || b.Type == "provider" && slices.Equal(b.Labels, []string{"kafka"})
+		hasRequired = hasRequired || b.Type == "terraform" && slices.ContainsFunc(b.Body.Blocks, isRequired)
+	}
+	return hasProvider, hasRequired
+}
+
+// UnreadBlock returns the sentences for a command that could not connect, if one of the directories has a provider
+// block. Otherwise it returns an empty text.
+func UnreadBlock(dirs ...string) string {
+	for _, dir := range dirs {
+		if found, _ := FindBlocks(dir); found.Provider != "" { // The error of the connection matters more.
+			return fmt.Sprintf("This command does not read the provider block in %s. Set the connection in "+
+				"environment variables, such as KAFKA_BOOTSTRAP_SERVERS, KAFKA_TLS_ENABLED and KAFKA_SASL_MECHANISM. "+
+				`The guide "Connect to your cluster" has those of each login.`, display.Name(filepath.Join(dir, found.Provider)))
+		}
+	}
+	return ""
+}
