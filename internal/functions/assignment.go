@@ -26,7 +26,7 @@ var spreadReplicas = pureFunction{
 			"The same arguments always give the same assignment, so the first partition of each topic gets the same brokers. If you have many topics with few " +
 			"partitions, declare `partitions` and `replication_factor` in `kafka_topic` instead.",
 		Parameters: []function.Parameter{
-			function.NumberParameter{Name: "partitions", MarkdownDescription: "Number of partitions."},
+			function.NumberParameter{Name: "partitions", MarkdownDescription: "Number of partitions. At most 250,000."},
 			function.NumberParameter{Name: "replication_factor", MarkdownDescription: "Number of replicas of each partition. At most the number of brokers."},
 			brokersParameter(),
 		},

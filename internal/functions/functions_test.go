@@ -118,7 +118,7 @@ func TestBadArguments(t *testing.T) {
 	}{
 		{"spread_replicas", []any{0, 1, racks}, "partitions", "partitions is 0"},
 		{"spread_replicas", []any{1.5, 1, racks}, "partitions", "partitions is 1.5"},
-		{"spread_replicas", []any{2000000, 1, racks}, "partitions", "from 1 to 1000000"},
+		{"spread_replicas", []any{250001, 1, racks}, "partitions", "from 1 to 250000"},
 		{"spread_replicas", []any{1, 4, racks}, "replication_factor", "replication_factor is 4, and has to be a number from 1 to 3, the number of brokers"},
 		{"spread_replicas", []any{1, -1, racks}, "replication_factor", "replication_factor is -1"},
 		{"spread_replicas", []any{1, 1, object{}}, "brokers", "brokers is empty"},

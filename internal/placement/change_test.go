@@ -205,7 +205,7 @@ func TestChangeErrors(t *testing.T) {
 		{"no partitions", nil, Target{ReplicationFactor: 1, Brokers: plainBrokers(1)}, invalid, "a topic needs at least one partition"},
 		{
 			"too many partitions", nil, Target{Partitions: 2_000_000_000, ReplicationFactor: 1, Brokers: plainBrokers(1)}, invalid,
-			"2000000000 partitions are more than the maximum of 1000000",
+			"2000000000 partitions are more than the maximum of 250000",
 		},
 		{
 			"negative replication factor", nil, Target{Partitions: 1, ReplicationFactor: -1}, invalid,

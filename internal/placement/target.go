@@ -73,8 +73,8 @@ const (
 const maxReplicationFactor = math.MaxInt16
 
 // MaxPartitions limits the memory that a typo in the partition count can take. No real topic comes
-// near it.
-const MaxPartitions = 1_000_000
+// near it. Terraform's form of an assignment takes about 2 KiB for a partition with three replicas.
+const MaxPartitions = 250_000
 
 // Target lists the requirements of an assignment.
 type Target struct {
