@@ -44,9 +44,7 @@ func (r *rebalancer) withEmptyPartitionsSpread(current, goal Assignment) Assignm
 	if sameBrokers(goal, l.lists) {
 		return goal
 	}
-
-	settled, _ := r.chooseReplicas(l.lists, nil)
-	return settled
+	return r.settled(l.lists)
 }
 
 // evenReplicas moves the smallest replicas in place, until the counts are within the aim or the

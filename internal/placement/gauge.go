@@ -137,6 +137,11 @@ func (g gauge) clone() gauge {
 	return g
 }
 
+func (g gauge) transfer(from, to int, amount int64) {
+	g.load[from] -= amount
+	g.load[to] += amount
+}
+
 // surplus returns the load of a broker above its target. It is negative below.
 func (g gauge) surplus(b int) float64 { return float64(g.load[b]) - g.target[b] }
 
@@ -200,8 +205,12 @@ func (g gauge) isWorthAChange(before gauge) bool {
 }
 
 // staysWithin reports whether a transfer keeps two brokers within a fraction of their targets, or
-// else brings them closer to each other.
+// else brings them closer to each other. A negative amount goes the other way.
 func (g gauge) staysWithin(from, to int, amount int64, fraction float64) bool {
+	if amount < 0 {
+		from, to, amount = to, from, -amount
+	}
+
 	less, more := g.offset(from, -amount), g.offset(to, amount)
 	tooFew := less < 0 && g.isBeyond(from, -amount, fraction)
 	tooMany := more > 0 && g.isBeyond(to, amount, fraction)

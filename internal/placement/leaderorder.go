@@ -145,16 +145,13 @@ func (l *leadership) ledBytes() gauge {
 
 // evenLedBytes exchanges the leadership of large partitions for that of small ones, so that the totals stay.
 func (l *leadership) evenLedBytes() {
+	// No plan depends on these bytes until they are lopsided, so a closer aim would only change more lists.
 	const aim = 0.02
 
 	bytes, led := l.ledBytes(), l.ledBySize()
-	allows := func(p, from, to, slack int) bool {
-		return slices.Contains(l.lists[p], int32(to)) && l.canLead(p, int32(to)) && l.hasRoom(p, from, to, slack)
-	}
 	handOver := func(p, from, to int) {
 		l.handOver(p, to)
-		bytes.load[from] -= l.facts.bytes(p)
-		bytes.load[to] += l.facts.bytes(p)
+		bytes.transfer(from, to, l.facts.bytes(p))
 		led[from].remove(p)
 		led[to].insert(p)
 	}
@@ -166,8 +163,8 @@ func (l *leadership) evenLedBytes() {
 			ideal:      bytes.needed(from, to, aim),
 			most:       bytes.levelling(from, to),
 			ratio:      cheapExchange,
-			allowSmall: func(small int) bool { return allows(small, to, from, usualSlack) },
-			allowLarge: func(large, _ int) bool { return allows(large, from, to, usualSlack) },
+			allowSmall: func(small int) bool { return l.canHandOver(small, to, from) },
+			allowLarge: func(large, _ int) bool { return l.canHandOver(large, from, to) },
 		})
 		if ok {
 			handOver(large, from, to)

@@ -75,6 +75,12 @@ func (l *leadership) hasRoom(p, from, to, slack int) bool {
 	return l.aboveShare(to, topic) < max(slack, l.aboveShare(from, topic))
 }
 
+// canHandOver reports whether a broker has a replica of a partition, may lead it, and stays within its
+// limit of the topic.
+func (l *leadership) canHandOver(p, from, to int) bool {
+	return slices.Contains(l.lists[p], int32(to)) && l.canLead(p, int32(to)) && l.hasRoom(p, from, to, usualSlack)
+}
+
 // crowding measures how far brokers are above their limits of the topics.
 func (l *leadership) crowding() int {
 	sum := 0

@@ -22,6 +22,7 @@ type rebalancer struct {
 	// sizes and topicOf are columns of list. They are apart because the searches read little else.
 	sizes   []int64 // -1 if unknown
 	topicOf []int   // indexes of names
+	rates   []int64 // in a unit of their own, nil without traffic
 
 	cordoned, offline, demoted set
 	// rackless are the brokers that would accept replicas if they had a rack.
@@ -87,6 +88,7 @@ func newRebalancer(topics map[string]Topic, brokers []Broker, options Options) (
 			replicas[i] = int32(r.index[id])
 		}
 	}
+	r.findRates(topics)
 	r.findLimits(current)
 	r.findLeading(current)
 	return r, current, nil

@@ -11,6 +11,10 @@ type Topic struct {
 	// Sizes are the bytes of one replica of each partition. A size that is negative or missing is
 	// unknown.
 	Sizes []int64
+	// Rates are the bytes per second that are written to each partition. A rate that is negative or
+	// missing is unknown, and counts as the mean of the topic. Rates never cause a change. If the
+	// sizes do, and the scope is [Everything], rates choose among the moves and leaders.
+	Rates []float64
 	// Keep makes the topic count as load without changing it, even on brokers that are not listed.
 	Keep bool
 	// Moving are the numbers of the partitions with a reassignment in progress. They count as load

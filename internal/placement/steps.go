@@ -25,11 +25,19 @@ func (r *rebalancer) rebalance(current Assignment) (outcome, error) {
 		unlimited := *r
 		unlimited.options.MaxBytes = math.MaxInt64
 		result, err := unlimited.bySizes(current)
-		if err != nil || r.bytesToCopy(current, result.next) <= r.options.MaxBytes {
-			return result, err
+		if err != nil {
+			return outcome{}, err
+		}
+		if r.bytesToCopy(current, result.next) <= r.options.MaxBytes {
+			return unlimited.byRates(current, result, r.options.MaxBytes), nil
 		}
 	}
-	return r.bySizes(current)
+
+	result, err := r.bySizes(current)
+	if err != nil {
+		return outcome{}, err
+	}
+	return r.byRates(current, result, r.options.MaxBytes), nil
 }
 
 // bySizes chooses the brokers of each partition, cuts the copies to the budget, and then chooses the
@@ -85,6 +93,13 @@ func (r *rebalancer) chooseReplicas(current Assignment, repairs []repair) (goal 
 		goal, made = next, append(made, more...)
 	}
 	return goal, made
+}
+
+// settled returns a goal after the moves that a second call would make in it.
+func (r *rebalancer) settled(goal Assignment) Assignment {
+	repairs, _, _ := r.findRepairs(goal) // the errors are those of the call, which has none
+	goal, _ = r.chooseReplicas(goal, repairs)
+	return goal
 }
 
 // balanced returns a layout with even bytes, and with replicas that allow even leaders.
