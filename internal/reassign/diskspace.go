@@ -230,7 +230,7 @@ type Shortage struct {
 // Dirs returns the paths of the directories on the volume.
 func (s *Shortage) Dirs() string { return s.volume.paths() }
 
-func (v volume) paths() string { return display.EscapeControls(strings.Join(v.open, " and ")) }
+func (v volume) paths() string { return display.OneLine(strings.Join(v.open, " and ")) }
 
 // Percent returns how full the volume gets.
 func (s *Shortage) Percent() float64 { return s.volume.percent(s.needed - s.freed) }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
@@ -61,7 +62,7 @@ func LogDirsOf(responses []kafkaapi.BrokerLogDirs) LogDirs {
 		}
 		for _, dir := range response.Dirs {
 			if dir.Err != nil {
-				l.offline[id] = fmt.Sprintf("the log directory %s of broker %d is offline: %v", dir.Path, id, dir.Err)
+				l.offline[id] = fmt.Sprintf("the log directory %s of broker %d is offline: %v", display.Name(dir.Path), id, dir.Err)
 			}
 		}
 		if d, takesReplicas := diskOf(response.Dirs); takesReplicas {

@@ -57,7 +57,7 @@ func diskProblem(t *task, m measurement, s Settings) string {
 		_, shown := m.sizes[t.on(id)]
 
 		if i := d.dirOf(t.on(id)); i >= 0 { // a directory that has failed is another one
-			free, where = d.dirs[i].UsableBytes, " in "+d.dirs[i].Path
+			free, where = d.dirs[i].UsableBytes, " in "+display.Name(d.dirs[i].Path)
 		} else if reason := m.offline[id]; reason != "" && (!shown || w.isDry(s.StallTimeout/2)) {
 			return reason
 		}

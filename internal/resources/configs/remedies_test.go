@@ -46,7 +46,7 @@ func TestErrorsHaveASolutionAndNoSecret(t *testing.T) {
 			[]string{"Timed out: waiting for broker 2 to answer (sensitive value). Increase the timeout"}},
 		"another code": {refusal(41, "NOT_CONTROLLER", "", ""), []string{"NOT_CONTROLLER. Run it again"}},
 		"control characters": {refusal(44, "POLICY_VIOLATION", "\x1b[31mNo!\r\nNever: s3cr3t. \n", ""),
-			[]string{"POLICY_VIOLATION: \uFFFD[31mNo!\nNever: (sensitive value). Correct"}},
+			[]string{"POLICY_VIOLATION:  [31mNo!  Never: (sensitive value). Correct"}},
 		"anything else": {errors.New("s3cr3t went wrong"), []string{"(sensitive value) went wrong. Run it again"}},
 	} {
 		t.Run(name, func(t *testing.T) {

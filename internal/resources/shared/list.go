@@ -80,7 +80,7 @@ func (l *List[Filter]) List(ctx context.Context, req list.ListRequest, stream *l
 	stream.Results = func(push func(list.ListResult) bool) {
 		for _, object := range found {
 			result := req.NewListResult(ctx)
-			result.DisplayName = display.EscapeControls(object.Name)
+			result.DisplayName = display.OneLine(display.EscapeControls(object.Name))
 			result.Diagnostics.Append(result.Identity.Set(ctx, object.Identity)...)
 			if !push(result) {
 				return
