@@ -247,8 +247,6 @@ func escaped(all []*tfprotov6.Diagnostic) []*tfprotov6.Diagnostic {
 
 // serve calls a method of the framework's server with a context that it releases afterwards.
 func serve[Q, A any](ctx context.Context, s *server, request Q, method func(context.Context, Q) (A, error)) (A, error) {
-	defer s.provider.run.Activity.Begin()()
-
 	ctx, release := s.contexts.wrap(ctx)
 	defer release()
 	return method(ctx, request)

@@ -15,61 +15,76 @@ import (
 type ACLChange struct{ Removed, Added ACL }
 
 // ACLChanges has the changes of ACLs that a plan has so far. Terraform applies them in any order, so the rules count
-// all removals and Denies, and no Allow that another resource adds.
+// all removals and Denies, and no Allow that another resource adds. That includes the very same ACL: a provider never
+// learns that a plan is complete, so it cannot tell a rename from a removal.
 type ACLChanges struct {
 	// Leaving has the ACLs that resources delete, each with the ACL that its resource writes first, or the zero value.
 	Leaving map[ACL]ACL
 
 	// givenUp has the ACLs that a resource no longer declares, and declared those that one begins to declare.
 	givenUp, declared map[ACL]bool
+	// created has the declared ACLs of resources without a prior state.
+	created map[ACL]bool
 	// denies has the new Denies.
 	denies []ACL
 }
 
 // NewACLChanges returns a plan without changes.
 func NewACLChanges() *ACLChanges {
-	return &ACLChanges{Leaving: map[ACL]ACL{}, givenUp: map[ACL]bool{}, declared: map[ACL]bool{}}
+	return &ACLChanges{
+		Leaving: map[ACL]ACL{},
+		givenUp: map[ACL]bool{}, declared: map[ACL]bool{}, created: map[ACL]bool{},
+	}
 }
 
-// Record adds the change of a resource, and returns it as the apply will make it. Terraform plans the replacement of
-// a resource like a create, but deletes its ACL first. isInState says that some resource has the added ACL in its state.
+// Record adds the change of a resource, and returns it as the apply will make it. isInState says that some resource
+// has the added ACL in its state.
 func (c *ACLChanges) Record(change ACLChange, isInState bool) ACLChange {
 	removed, added := change.Removed, change.Added
-	if removed != (ACL{}) {
-		c.Leaving[removed], c.givenUp[removed] = added, true
-	}
-	if added == (ACL{}) {
-		return change
-	}
-
 	wasDeclared := c.declared[added]
-	c.declared[added] = true
-	if added.Permission != allow && !wasDeclared {
-		c.denies = append(c.denies, added)
+	if added != (ACL{}) && !wasDeclared {
+		c.declared[added] = true
+		if added.Permission != allow {
+			c.denies = append(c.denies, added)
+		}
 	}
 
 	switch {
 	case removed != (ACL{}):
-	case isInState && !c.givenUp[added]:
-		c.Leaving[added] = ACL{}
-		return ACLChange{Removed: added}
+		c.Leaving[removed], c.givenUp[removed] = added, true
+		if c.created[removed] { // as in recordCreate, which would find the same if it came later
+			c.Leaving[removed] = ACL{}
+		}
 	case wasDeclared && added.isKnown(): // Terraform has planned an update, and now replaces the resource
 		for former, successor := range c.Leaving {
 			if successor == added {
 				c.Leaving[former], change.Removed = ACL{}, former
 			}
 		}
+	default:
+		return c.recordCreate(added, isInState)
 	}
 	return change
 }
 
-// Moves reports whether one resource gives up an ACL and another one declares it, as after a rename.
-func (c *ACLChanges) Moves(acl ACL) bool { return c.givenUp[acl] && c.declared[acl] }
+// recordCreate returns the change of a resource without a prior state. Terraform plans a replacement in the same way,
+// but deletes the ACL first. So an ACL that is in the state counts as deleted, and nothing takes its place in time.
+func (c *ACLChanges) recordCreate(acl ACL, isInState bool) ACLChange {
+	c.created[acl] = true
+
+	successor, leaves := c.Leaving[acl]
+	if !leaves && !isInState || leaves && successor == (ACL{}) {
+		return ACLChange{Added: acl}
+	}
+
+	c.Leaving[acl] = ACL{}
+	return ACLChange{Removed: acl}
+}
 
 // keeps reports whether an ACL stays, or is updated to one that matches.
 func (c *ACLChanges) keeps(acl ACL, matches func(successor ACL) bool) bool {
 	successor, leaves := c.Leaving[acl]
-	return !leaves || c.Moves(acl) || successor.isKnown() && matches(successor)
+	return !leaves || successor.isKnown() && matches(successor)
 }
 
 // isCovered reports whether an Allow that stays grants an operation wherever the ACL does.

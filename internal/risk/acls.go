@@ -84,10 +84,13 @@ func (f ACLFacts) Removal(acl ACL, leaving map[ACL]ACL) []Finding {
 		findings = append(findings, f.guardedLoss(g, acl, lost, "deletes the ACL that allows",
 			"Manage Terraform's own ACLs in a configuration that connects as another user. "+
 				"To destroy everything, give the other resources a depends_on for this ACL. "+
-				"If you only renamed a resource, add a moved block.")...)
+				renameAdvice)...)
 	}
 	return findings
 }
+
+// renameAdvice ends the message about a removed ACL, because another resource of the plan may declare the same one.
+const renameAdvice = "If you only renamed a resource, add a moved block. If a list with count has shifted, use for_each."
 
 // guardedLoss returns the finding for operations that an ACL takes from a principal that may be guarded.
 func (f ACLFacts) guardedLoss(g guarded, acl ACL, lost []string, does, remedy string) []Finding {

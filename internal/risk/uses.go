@@ -196,7 +196,7 @@ func lostAccess(use Use, plan string, causes []ACL) Finding {
 
 	if slices.ContainsFunc(causes, func(acl ACL) bool { return acl.Permission == allow }) {
 		remedy += "\n\nIf a new ACL replaces a deleted one, apply the new one first, because Terraform may delete before it creates. " +
-			"If you only renamed a resource, add a moved block."
+			renameAdvice
 	} else {
 		remedy += " If the clients must keep running, remove the Deny."
 	}

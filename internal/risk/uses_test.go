@@ -90,6 +90,10 @@ func TestChangesOfACLsAddUpInEveryOrder(t *testing.T) {
 		"a new Allow":         {list{topic, group}, list{"-" + topic, "+Allow app Read Topic *"}, reader, Closed, outage},
 		"another's successor": {list{topic, group, write}, list{"-" + topic, write + " > Allow app All Topic orders"}, reader, Closed, outage},
 		"replaced":            {list{topic, group}, list{"!" + topic}, reader, Closed, outage},
+		"renamed":             {list{topic, group}, list{"-" + topic, "+" + topic}, reader, Closed, outage},
+		"renamed, in state":   {list{topic, group}, list{"-" + topic, "!" + topic}, reader, Closed, outage},
+		"a list shifts":       {list{topic, topic2, group}, list{topic2 + " > " + topic, "-" + topic}, reader, Closed, outage},
+		"widened, and kept":   {list{topic, group}, list{topic + " > Allow app All Topic ord+", "!" + topic}, reader, Closed, outage},
 
 		"another host stays":   {list{topic, group, topic + " 10.0.0.9"}, list{"-" + topic}, reader, Closed, outage},
 		"its range stays":      {list{topic, group, topic + " 10.0.0.0/24"}, list{"-" + topic}, reader, Closed, ""},

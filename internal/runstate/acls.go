@@ -5,7 +5,6 @@ package runstate
 import (
 	"context"
 	"sync"
-	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
@@ -21,13 +20,6 @@ type PlannedACLs struct {
 	Facts       risk.ACLFacts
 	ReadDefault sync.Once
 	Changes     *risk.ACLChanges
-
-	// HandoverEnds is the time until which removals wait for a resource that declares the same ACL.
-	HandoverEnds time.Time
-	// Postponed has the checks that fail the plan unless later resources show that ACLs were only renamed.
-	Postponed []func() []risk.Finding
-	// HasReporter says that a resource waits to report them. HasFailed says that one did, so that no other needs to wait.
-	HasReporter, HasFailed bool
 }
 
 // ACLs lists the ACLs once in a plan. It shares its request with the refresh.

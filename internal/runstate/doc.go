@@ -12,5 +12,4 @@
 //	balance.go   the topics that kafka_cluster_balance and other resources of one configuration both move
 //	risks.go     the checks of package riskcheck, and their findings as warnings and errors
 //	acls.go      the ACLs of the cluster and their planned changes; uses.go: the applications that run on their resources
-//	activity.go  pauses in Terraform's requests
 package runstate

@@ -26,8 +26,6 @@ import (
 type Run struct {
 	// Command has the guesses about the command that Terraform runs.
 	Command Command
-	// Activity says whether Terraform is sending requests.
-	Activity Activity
 
 	// Kafka is nil while the cluster's address is unknown; Offline then says why, in one sentence.
 	Kafka   *kafkaapi.Client

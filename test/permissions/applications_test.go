@@ -116,31 +116,23 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 	a.Plan(a.credential, nil).Diagnostics.None(t)
 }
 
-// Terraform plans the destroys of renamed resources before their creates, and goes on while one of them waits.
-func TestRenamedACLsOfARunningConsumer(t *testing.T) {
+// Terraform plans the destroy and the create of a renamed resource in any order, and may apply the destroy first.
+func TestRenamedACLOfARunningConsumer(t *testing.T) {
 	a := newApplication(t)
-	configs := []values{allowing(a.name, "Read", "Topic", a.topic), allowing(a.name, "Read", "Group", a.name)}
-	former := []*acctest.Resource{a.applied("kafka_acl", configs[0]), a.applied("kafka_acl", configs[1])}
+	config := allowing(a.name, "Read", "Topic", a.topic)
+	former := a.applied("kafka_acl", config)
+	a.allow("Read", "Group", a.name)
 	a.startConsumer(t)
 	a.becomePlanUser()
 	a.Provider["fail_on_risks"] = []string{"outage"}
 
-	for renamed, wantErrors := range map[int]int{2: 0, 1: 1} {
-		w, destroys := a.Walk(), make(chan acctest.Diagnostics, len(former))
-		for _, r := range former {
-			w.Refresh(r).None(t)
+	for _, createsFirst := range []bool{false, true} {
+		w := a.Walk()
+		if createsFirst {
+			w.Plan(a.Resource("kafka_acl"), config).Diagnostics.None(t)
 		}
-		for _, r := range former {
-			go func() { destroys <- w.Plan(r, nil).Diagnostics }()
-		}
-
-		said := <-destroys // it has given up, and left its verdict to the other one
-		for _, config := range configs[:renamed] {
-			said = append(said, w.Plan(a.Resource("kafka_acl"), config).Diagnostics...)
-		}
-		if said = append(said, <-destroys...); len(said.Errors()) != wantErrors {
-			t.Errorf("%d of 2 ACLs are renamed, and the others removed:\n%s", renamed, said)
-		}
+		w.Refresh(former).None(t)
+		w.Plan(former, nil).Diagnostics.Errors().One(t).Expect(t, "moved block", "for_each", "Risk: outage:"+a.topic)
 	}
 }
 

@@ -4,7 +4,7 @@
 //
 //	resource.go         the schema, the plan, and the requests
 //	rules.go            which ACLs Kafka rejects, and which have no effect
-//	risks.go            checks a change for lockouts and outages; renames.go tells a rename from a removal
+//	risks.go            checks a change for lockouts and outages
 //	lockout.go          the facts about resources without ACLs
 //	datasource_acls.go  the data source kafka_acls
 //	list.go             the list resource
@@ -163,12 +163,10 @@ func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequ
 
 // ModifyPlan plans the id, rejects an ACL that another resource declares, and reports risks.
 func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) {
-	if req.Plan.Raw.IsNull() {
-		r.planDestroy(ctx, req, resp)
-		return
-	}
-
 	_, plan, state, ok := r.Planned(ctx, req, resp)
+	if req.Plan.Raw.IsNull() && !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(checkRisks(ctx, r.Run, state.acl(), kafkaapi.ACL{})...)
+	}
 	if !ok {
 		return
 	}
@@ -190,20 +188,6 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 
 	if !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(checkRisks(ctx, r.Run, state.acl(), plan.acl())...)
-	}
-}
-
-// planDestroy checks the risks first. That may wait for a resource that takes over the ACL, and Planned then notes
-// that the destroy deletes nothing.
-func (r *Resource) planDestroy(ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) {
-	var state model
-	if !req.State.Raw.IsNull() { // the refresh may have found the ACL deleted
-		resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
-	}
-
-	risks := checkRisks(ctx, r.Run, state.acl(), kafkaapi.ACL{})
-	if r.Planned(ctx, req, resp); !resp.Diagnostics.HasError() {
-		resp.Diagnostics.Append(risks...)
 	}
 }
 

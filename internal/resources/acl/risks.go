@@ -33,18 +33,13 @@ func checkRisks(ctx context.Context, run *runstate.Run, before, after kafkaapi.A
 		return run.Report(risk.ACLsNotRead(change, diagnostics.Explain(acls.Err, ""))...)
 	}
 
-	c := &check{run: run, acls: acls, isDestroy: after == kafkaapi.ACL{}}
+	c := &check{run: run, acls: acls}
 	c.record(change, after != kafkaapi.ACL{} && run.Managed(key(after)).IsInState())
 	c.readFacts(ctx)
-	if c.awaitHandover(ctx) {
-		return nil
-	}
 
 	acls.Lock()
-	findings := slices.Concat(c.lockouts(), acls.Facts.Gaps(c.change, acls.Changes))
-	acls.Unlock()
-
-	return run.Report(append(findings, c.shorten(c.finalOutages(ctx))...)...)
+	defer acls.Unlock()
+	return run.Report(slices.Concat(c.lockouts(), acls.Facts.Gaps(c.change, acls.Changes), c.shorten(c.outages()))...)
 }
 
 // check is the check of one resource.
@@ -52,8 +47,7 @@ type check struct {
 	run  *runstate.Run
 	acls *runstate.PlannedACLs
 
-	change    risk.ACLChange
-	isDestroy bool
+	change risk.ACLChange
 
 	// uses has the uses of each threat.
 	threats []risk.Threat
