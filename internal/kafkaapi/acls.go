@@ -244,13 +244,26 @@ func (c *Client) aclDeletions() writer[aclWrite, *sarama.DeleteAclsResponse] {
 	}
 }
 
-// IgnoresACLRanges reports whether the cluster stores address ranges in ACLs and never matches them. They need
-// metadata.version 4.4-IV1 (KIP-1276). Clusters without such a version are not known to ignore them.
+// ACLDialect has the ways in which versions of Kafka read ACLs differently. risk.Dialect describes the fields.
+type ACLDialect struct{ IgnoresRanges, WildcardSkipsAsterisks, NeedsIdempotentWrite bool }
+
+// ACLDialect returns how the brokers read ACLs. Other platforms than Apache Kafka are not known to have any of its
+// traits. Call it after a request has succeeded.
+func (c *Client) ACLDialect() ACLDialect {
+	const version4dot4IV1 = 32 // KIP-1276
+	zooKeeper, kRaft := c.hasZooKeeper(), c.Abilities().AssignsToFenced
+
+	return ACLDialect{
+		IgnoresRanges:          (zooKeeper || kRaft) && c.transport.Features()["metadata.version"] < version4dot4IV1,
+		WildcardSkipsAsterisks: kRaft,
+		NeedsIdempotentWrite:   zooKeeper && !c.transport.Offers(apiDescribeCluster, 0), // both changed in Kafka 2.8
+	}
+}
+
+// IgnoresACLRanges reports whether the cluster stores address ranges in ACLs and never matches them.
 func (c *Client) IgnoresACLRanges(ctx context.Context) bool {
-	const version4dot4IV1 = 32
-	features, err := c.Features(ctx)
-	level := features["metadata.version"]
-	return err == nil && level > 0 && level < version4dot4IV1
+	_, err := c.Cluster(ctx)
+	return err == nil && c.ACLDialect().IgnoresRanges
 }
 
 // describeACLs returns the ACLs of a principal on resources of one name, in the spelling of the broker.

@@ -70,9 +70,17 @@ func (c *Client) viewOf(ctx context.Context, broker int32) (View, error) {
 	return view, nil
 }
 
-// probeTopic does not exist, and begins with no usual prefix of an ACL. Brokers check the permission
-// first, so they call it unknown only if the principal may describe any name.
-const probeTopic = "--terraform-provider-kafka.probe"
+// The provider asks for two topics that do not exist. Brokers check the permission first, so the error shows whether
+// the principal may describe the name.
+const (
+	// probeTopic shows whether the principal may describe any name. It begins with no usual prefix of an ACL, not even
+	// the "_" of internal topics, because a wrong yes would let a broker with hidden replicas look empty.
+	probeTopic = "--terraform-provider-kafka.probe"
+
+	// UnprotectedTopic stands for the topics without an ACL of their own in the checks of ACLs. Those have the list of
+	// ACLs, so they know if one applies to it. The guides name it, because it appears in the audit logs of plans.
+	UnprotectedTopic = "_terraform.provider.kafka.probe"
+)
 
 // CheckDescribesAllTopics returns ErrNotAuthorized unless the principal has DESCRIBE on Topic "*". It
 // finds an ACL that denies a single topic only if that topic is among the suspects.

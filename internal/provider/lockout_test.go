@@ -55,7 +55,7 @@ func (h *secured) warnsOfTheFirstACL(t *testing.T) {
 	tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", "Cluster").With("resource_name", "kafka-cluster")).
 		Diagnostics.OneWarning(t).Expect(t, "first ACL", "Risk: lockout:first-acl/cluster/kafka-cluster")
 	for _, unused := range []string{"Topic", "Group"} {
-		tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", unused)).Diagnostics.OneWarning(t).Expect(t, "closes no existing resource")
+		tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", unused)).Diagnostics.None(t)
 	}
 
 	acl["resource_name"] = topic

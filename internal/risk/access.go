@@ -3,7 +3,6 @@
 package risk
 
 import (
-	"net/netip"
 	"slices"
 	"strings"
 )
@@ -17,30 +16,28 @@ type need struct {
 	operation string
 }
 
-func (a ACL) appliesTo(c client, resource scope) bool {
-	return a.scope().covers(resource) && a.isFor(c.principal) && coversHost(a.Host, c.host)
+func (d Dialect) applies(acl ACL, c client, resource scope) bool {
+	return acl.scope().covers(resource) && acl.isFor(c.principal) && d.coversHost(acl.Host, c.host)
 }
 
-func (a ACL) allows(c client, n need) bool {
-	return a.Permission == allow && a.appliesTo(c, n.resource) && a.decides(n.operation)
+func (d Dialect) allows(acl ACL, c client, n need) bool {
+	return acl.Permission == allow && d.applies(acl, c, n.resource) && acl.decides(n.operation)
 }
 
-// blocks reports whether the ACL is a Deny that stops an operation. Clients describe a resource before they use it.
+// blocks reports whether the ACL is a Deny that stops an operation. Clients describe a resource before they use it,
+// except for the cluster.
 func (a ACL) blocks(operation string) bool {
-	return a.Permission == deny && (a.decides(operation) || a.decides("Describe"))
+	return a.Permission == deny && (a.decides(operation) || a.decides("Describe") && operation != idempotentWrite)
 }
 
-// coversHost reports whether the host of an ACL includes an address or a range. Kafka compares addresses as text.
-func coversHost(host, other string) bool {
-	if host == wildcard || host == other || !strings.Contains(host, "/") {
-		return host == wildcard || host == other
-	}
+// Request is an operation of a client on one resource.
+type Request struct{ Principal, Host, Operation, ResourceType, ResourceName string }
 
-	outer, _ := netip.ParsePrefix(host)
-	if inner, err := netip.ParsePrefix(other); err == nil {
-		return outer.Bits() <= inner.Bits() && outer.Contains(inner.Addr())
-	}
-	return matchesHost(host, other)
+// Permits reports whether a client that is no super user can do an operation now, as the rules about applications see
+// it. Tests compare that with the answers of brokers.
+func (f ACLFacts) Permits(r Request) bool {
+	now := access{Authorizer: f.Authorizer, isOpen: f.Unprotected == Open}
+	return now.may(client{r.Principal, r.Host}, need{f.Dialect.resource(r.ResourceType, r.ResourceName), r.Operation})
 }
 
 // access compares the permissions of clients now with those that they keep during the whole apply.
@@ -59,10 +56,10 @@ func (a access) may(c client, n need) bool {
 
 	allowed := false
 	for acl := range a.of(c.principal) {
-		if acl.blocks(n.operation) && acl.appliesTo(c, n.resource) {
+		if acl.blocks(n.operation) && a.Dialect.applies(acl, c, n.resource) {
 			return false
 		}
-		allowed = allowed || acl.allows(c, n)
+		allowed = allowed || a.Dialect.allows(acl, c, n)
 	}
 	return allowed
 }
@@ -72,22 +69,22 @@ func (a access) causes(c client, n need) []ACL {
 	var allows []ACL
 	stays := false
 	for acl := range a.of(c.principal) {
-		if acl.allows(c, n) {
+		if a.Dialect.allows(acl, c, n) {
 			allows = append(allows, acl)
-			stays = stays || a.changes.keeps(acl, func(successor ACL) bool { return successor.allows(c, n) })
+			stays = stays || a.changes.keeps(acl, func(successor ACL) bool { return a.Dialect.allows(successor, c, n) })
 		}
 	}
 
 	// A resource is open again if it loses all its ACLs. With an ACL that the client does not use, the order would decide.
 	isOpen := a.isOpen && !stays && !a.anyOn(n.resource, func(acl ACL) bool {
-		return !slices.Contains(allows, acl) || a.changes.Leaving[acl].scope().covers(n.resource)
+		return !slices.Contains(allows, acl) || a.changes.givenUp[acl].scope().covers(n.resource)
 	})
 
 	var causes []ACL
 	for _, planned := range a.changes.denies {
 		d := planned.widest()
 		closes := isOpen && d.scope().covers(n.resource)
-		if d.blocks(n.operation) && (closes || d.appliesTo(c, n.resource)) && !a.has(planned) {
+		if d.blocks(n.operation) && (closes || a.Dialect.applies(d, c, n.resource)) && !a.has(planned) {
 			causes = append(causes, planned)
 		}
 	}
@@ -128,58 +125,124 @@ func (a access) named(needs []need, field func(ACL) string, others string) []str
 	return append(slices.Compact(values), others)
 }
 
-// impact is what the plan does to the clients that may have a Use.
-type impact struct {
-	// causes is empty if the changed ACL takes nothing from them.
-	causes []ACL
-	// keeper is a principal that keeps its access, empty if none does.
-	keeper string
+// hosts returns the hosts from which clients may come, as far as ACLs tell them apart.
+func (a access) hosts(needs []need) []string {
+	hosts := a.named(needs, func(acl ACL) string { return acl.Host }, wildcard)
+	return slices.DeleteFunc(hosts, func(host string) bool { return !a.Dialect.hasClients(host) })
 }
 
-// impactOf returns the impact of the plan, if the changed ACL has a part in it.
-func (a access) impactOf(changed ACL, use Use) impact {
-	needs := use.needs()
+// principals is hosts for principals. No client has the type "user", which is a misspelling.
+func (a access) principals(needs []need) []string {
+	principals := a.named(needs, func(acl ACL) string { return acl.Principal }, everyone)
+	return slices.DeleteFunc(principals, func(principal string) bool {
+		kind, _, _ := strings.Cut(principal, ":")
+		return kind != "User" && strings.EqualFold(kind, "User")
+	})
+}
+
+// impact is what the plan does to the clients that may have a Use.
+type impact struct {
+	// causes is empty if the plan takes nothing from them.
+	causes []ACL
+	// keeper is a principal that the clients may have, and from which the changes so far take nothing.
+	keeper string
+	// administrators are the principals that would be keepers, but only through an ACL on all resources of a type.
+	administrators []string
+}
+
+func (i impact) isTotal() bool { return len(i.causes) > 0 && i.keeper == "" }
+
+// isCause reports whether a changed ACL takes a permission from a client that may have a use.
+func (a access) isCause(changed ACL, use Use) bool {
+	needs := use.needs(a.Dialect)
+	hosts := use.Hosts
+	if len(hosts) == 0 {
+		hosts = a.hosts(needs)
+	}
+
+	// A topic can have a thousand readers, and most changes concern one of them. A Deny can close an open one to all.
+	principals := []string{changed.widest().Principal}
+	if principals[0] == everyone || a.isOpen && changed.Permission != allow {
+		principals = a.principals(needs)
+	}
+
+	return slices.ContainsFunc(principals, func(principal string) bool {
+		causes, _ := a.outcome(principal, hosts, needs)
+		return slices.Contains(causes, changed)
+	})
+}
+
+// impactOf returns the impact of all changes so far.
+func (a access) impactOf(use Use) impact {
+	needs := use.needs(a.Dialect)
 
 	// Each known host has a client. Otherwise it is on one of the hosts, and all of them must lose.
 	hostSets := slices.Collect(slices.Chunk(use.Hosts, 1))
 	if len(hostSets) == 0 {
-		hostSets = [][]string{a.named(needs, func(acl ACL) string { return acl.Host }, wildcard)}
+		hostSets = [][]string{a.hosts(needs)}
 	}
 
 	var worst impact
 	for _, hosts := range hostSets {
-		found := a.impactAt(changed, needs, hosts)
-		if len(found.causes) > 0 && (len(worst.causes) == 0 || found.keeper == "") {
+		if found := a.impactAt(needs, hosts); len(worst.causes) == 0 || found.isTotal() {
 			worst = found
 		}
 	}
 	return worst
 }
 
-func (a access) impactAt(changed ACL, needs []need, hosts []string) impact {
-	among := func(principals ...string) (found impact) {
-		for _, principal := range principals {
-			for _, host := range hosts {
-				may, causes := a.lossOf(client{principal, host}, needs)
-				found.causes = append(found.causes, causes...)
-				if may && len(causes) == 0 && found.keeper == "" {
-					found.keeper = principal
-				}
-			}
-		}
-		return found
-	}
-
-	// A topic can have a thousand readers, and most changes concern one of them.
-	if principal := changed.widest().Principal; principal != everyone && !slices.Contains(among(principal).causes, changed) {
-		return impact{}
-	}
-
-	found := among(a.named(needs, func(acl ACL) string { return acl.Principal }, everyone)...)
-	if !slices.Contains(found.causes, changed) {
-		return impact{}
+func (a access) impactAt(needs []need, hosts []string) impact {
+	var found impact
+	var keepers []client
+	hasLoser := false
+	for _, principal := range a.principals(needs) {
+		causes, keeps := a.outcome(principal, hosts, needs)
+		found.causes, keepers = append(found.causes, causes...), append(keepers, keeps...)
+		hasLoser = hasLoser || len(causes) > 0 && len(keeps) == 0
 	}
 	slices.SortFunc(found.causes, compareACLs)
 	found.causes = slices.Compact(found.causes)
+
+	for _, c := range keepers {
+		if !hasLoser || !a.isAdministrator(c, needs, found.causes) {
+			return impact{causes: found.causes, keeper: c.principal}
+		}
+		found.administrators = append(found.administrators, c.principal)
+	}
+	found.administrators = slices.Compact(found.administrators)
 	return found
+}
+
+// outcome returns the changes that take the permissions from a principal at some of the hosts, and its clients at the
+// hosts that keep them.
+func (a access) outcome(principal string, hosts []string, needs []need) (causes []ACL, keeps []client) {
+	for _, host := range hosts {
+		c := client{principal, host}
+		may, lost := a.lossOf(c, needs)
+		if may && len(lost) == 0 {
+			keeps = append(keeps, c)
+		}
+		causes = append(causes, lost...)
+	}
+	return causes, keeps
+}
+
+// isAdministrator reports whether a client is unlikely to be the application that the causes hit. Administrators, user
+// interfaces and mirrors have ACLs on all topics or all groups, so nearly every cluster has such a principal.
+//
+// It is one if all its permissions come from such ACLs. It is also one if a cause names a resource that it may use only
+// through such an ACL: "audit" may read "orders" in every group, and "billing" loses its ACL on the group "billing".
+func (a access) isAdministrator(c client, needs []need, causes []ACL) bool {
+	all := true
+	for _, n := range needs {
+		isGeneral := a.protects(n.resource) && !a.anyOn(n.resource, func(acl ACL) bool {
+			return a.Dialect.allows(acl, c, n) && (acl.Principal == everyone || !acl.scope().isAll())
+		})
+		names := func(cause ACL) bool { return !cause.scope().isAll() && cause.scope().covers(n.resource) }
+		if isGeneral && slices.ContainsFunc(causes, names) {
+			return true
+		}
+		all = all && (isGeneral || n.resource == clusterScope)
+	}
+	return all
 }

@@ -21,19 +21,25 @@ type ACLChanges struct {
 	// Leaving has the ACLs that resources delete, each with the ACL that its resource writes first, or the zero value.
 	Leaving map[ACL]ACL
 
-	// givenUp has the ACLs that a resource no longer declares, and declared those that one begins to declare.
-	givenUp, declared map[ACL]bool
-	// created has the declared ACLs of resources without a prior state.
-	created map[ACL]bool
+	// givenUp has the ACLs that a resource no longer declares, each with the one that it declares instead.
+	givenUp map[ACL]ACL
+	// declared has the ACLs that a resource begins to declare, and created those of resources without a prior state.
+	declared, created map[ACL]bool
 	// denies has the new Denies.
 	denies []ACL
+
+	// guessed has the results of addGuesses.
+	guessed []Use
+	// noted has the principals about which the plan has a note.
+	noted map[string]bool
 }
 
 // NewACLChanges returns a plan without changes.
 func NewACLChanges() *ACLChanges {
 	return &ACLChanges{
-		Leaving: map[ACL]ACL{},
-		givenUp: map[ACL]bool{}, declared: map[ACL]bool{}, created: map[ACL]bool{},
+		Leaving: map[ACL]ACL{}, givenUp: map[ACL]ACL{},
+		declared: map[ACL]bool{}, created: map[ACL]bool{},
+		noted: map[string]bool{},
 	}
 }
 
@@ -51,7 +57,7 @@ func (c *ACLChanges) Record(change ACLChange, isInState bool) ACLChange {
 
 	switch {
 	case removed != (ACL{}):
-		c.Leaving[removed], c.givenUp[removed] = added, true
+		c.Leaving[removed], c.givenUp[removed] = added, added
 		if c.created[removed] { // as in recordCreate, which would find the same if it came later
 			c.Leaving[removed] = ACL{}
 		}
@@ -79,6 +85,12 @@ func (c *ACLChanges) recordCreate(acl ACL, isInState bool) ACLChange {
 
 	c.Leaving[acl] = ACL{}
 	return ACLChange{Removed: acl}
+}
+
+// isReplaced reports whether an ACL that leaves is one that Terraform deletes and re-creates.
+func (c *ACLChanges) isReplaced(acl ACL) bool {
+	_, isGivenUp := c.givenUp[acl]
+	return !isGivenUp
 }
 
 // keeps reports whether an ACL stays, or is updated to one that matches.

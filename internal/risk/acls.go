@@ -62,13 +62,22 @@ func (a Authorizer) guardedBy(acl ACL) []guarded {
 
 func (a Authorizer) mayBeGuarded(acl ACL) bool { return len(a.guardedBy(acl)) > 0 }
 
+// Lockouts judges a change that Record has returned.
+func (f ACLFacts) Lockouts(change ACLChange, changes *ACLChanges) []Finding {
+	findings := append(f.Removal(change.Removed, changes.Leaving), f.LastAdmin(change, changes)...)
+	if change.Added != (ACL{}) {
+		findings = append(findings, f.Addition(change.Added)...)
+	}
+	return findings
+}
+
 // Removal judges the deletion of an ACL. leaving has all ACLs that the plan deletes so far, including this one,
 // each with the ACL that its resource writes first, or the zero value.
 //
 // If several ACLs grant the same access, the last one that Terraform plans gets the finding. It has the same ID in
 // every order. New ACLs of other resources do not count, because Terraform may create them after the deletion.
 func (f ACLFacts) Removal(acl ACL, leaving map[ACL]ACL) []Finding {
-	if acl.Permission != allow {
+	if acl.Permission != allow || !f.Dialect.hasClients(acl.Host) {
 		return nil
 	}
 
@@ -112,7 +121,7 @@ func (f ACLFacts) guardedLoss(g guarded, acl ACL, lost []string, does, remedy st
 	case acl.Permission == deny && acl.Operation == "Delete":
 		// Teams add this Deny on purpose, and Terraform can take it back.
 		return []Finding{Note("ACL stops Terraform from deleting topics",
-			change+". An apply of that principal fails if it deletes or replaces such a topic. All other changes still work.")}
+			change+". An apply of that principal fails if it deletes or replaces such a topic. Remove the Deny before such a change.")}
 	case g.principal == "" && g.isOwn:
 		return []Finding{NotChecked(Lockout, object, "whether Terraform loses its own access",
 			"its login does not show its principal. "+change+".")}
@@ -151,8 +160,8 @@ func (f ACLFacts) LastAdmin(change ACLChange, changes *ACLChanges) []Finding {
 
 	present := slices.Collect(f.on(clusterScope))
 	works := func(acl ACL, denies []ACL) bool {
-		return acl.letsChangeACLs() && !slices.ContainsFunc(denies, func(d ACL) bool {
-			return deniesAlter(d) && d.isFor(acl.Principal) && coversHost(d.Host, acl.Host)
+		return acl.letsChangeACLs() && f.Dialect.hasClients(acl.Host) && !slices.ContainsFunc(denies, func(d ACL) bool {
+			return deniesAlter(d) && d.isFor(acl.Principal) && f.Dialect.coversHost(d.Host, acl.Host)
 		})
 	}
 	admins := slices.DeleteFunc(slices.Clone(present), func(acl ACL) bool { return !works(acl, present) })
@@ -199,6 +208,8 @@ func (f ACLFacts) denial(acl ACL) []Finding {
 	case !acl.isKnown():
 		return []Finding{NotChecked(Lockout, object, "whether a new ACL denies access to Terraform or to everyone",
 			"some of its attributes are not known until the apply.")}
+	case !f.Dialect.hasClients(acl.Host):
+		return nil
 	case acl.Principal == everyone && acl.Host == wildcard:
 		return []Finding{Harm(Lockout, object, fmt.Sprintf("ACL denies everyone access to %q", acl.scope().object()),
 			fmt.Sprintf("A Deny for User:* wins over every Allow, so all but super users lose %s on %s. "+
@@ -234,7 +245,7 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 	case f.Unprotected == Unreadable:
 		return []Finding{NotChecked(Lockout, object, fmt.Sprintf("whether the first ACL on %s locks out its users", s), f.Reason)}
 	case f.isUnused(s):
-		return []Finding{Note("First ACL closes no existing resource", effect+" No such resource without an ACL exists now.")}
+		return nil
 	case f.Unprotected == MaybeOpen:
 		return []Finding{Harm(Lockout, object, "First ACL on a resource may lock out its users", effect+remedy+
 			` The brokers have this config and hide its value. If it is false, accept "lockout:first-acl/*".`)}
@@ -247,7 +258,7 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 func (f ACLFacts) isUnused(s scope) bool {
 	names, isListed := f.Existing[s.kind]
 	return isListed && !slices.ContainsFunc(names, func(name string) bool {
-		resource := scope{s.kind, literal, name}
+		resource := f.Dialect.resource(s.kind, name)
 		return s.covers(resource) && !f.protects(resource)
 	})
 }

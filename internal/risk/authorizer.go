@@ -21,12 +21,14 @@ const (
 
 	allow, deny       = "Allow", "Deny"
 	literal, prefixed = "Literal", "Prefixed"
+	// single is the pattern of a scope that has one resource, and whose asterisks mean nothing.
+	single = "single"
 )
 
 func (a ACL) scope() scope { return scope{a.ResourceType, a.Pattern, a.ResourceName} }
 
-// Covers reports whether the ACL applies to the resource of its type with this name.
-func (a ACL) Covers(name string) bool { return a.scope().covers(scope{a.ResourceType, literal, name}) }
+// Covers reports whether the ACL may apply to the resource of its type with this name.
+func (a ACL) Covers(name string) bool { return a.scope().covers(scope{a.ResourceType, single, name}) }
 
 // IsPattern reports whether the ACL applies to more than one name.
 func (a ACL) IsPattern() bool { return a.Pattern == prefixed || a.ResourceName == wildcard }
@@ -90,8 +92,18 @@ func (s scope) isAll() bool { return s.pattern == literal && s.name == wildcard 
 
 func (s scope) isKnown() bool { return s.kind != "" && s.pattern != "" && s.name != "" }
 
+// covers reports whether an ACL on the scope applies to all resources of another scope.
 func (s scope) covers(other scope) bool {
-	return s == other || s.kind == other.kind && (s.isAll() || s.pattern == prefixed && strings.HasPrefix(other.name, s.name))
+	switch {
+	case s.kind != other.kind:
+		return false
+	case s.isAll(): // see Dialect.WildcardSkipsAsterisks
+		return other.isAll() || other.pattern == single || !strings.HasPrefix(other.name, wildcard)
+	case s.pattern == prefixed: // the prefix "*" is no wildcard
+		return !other.isAll() && strings.HasPrefix(other.name, s.name)
+	default:
+		return other.pattern != prefixed && other.name == s.name
+	}
 }
 
 func (s scope) String() string {
@@ -115,8 +127,10 @@ func (s scope) object() string {
 	return strings.ToLower(s.kind) + "/" + s.name
 }
 
-// Authorizer has the ACLs of a cluster, and reads them as Kafka's StandardAuthorizer does.
+// Authorizer has the ACLs of a cluster, and reads them as its brokers do.
 type Authorizer struct {
+	Dialect Dialect
+
 	byScope     map[scope][]ACL
 	byPrincipal map[string][]ACL
 	self        Self
@@ -148,8 +162,8 @@ func (a Authorizer) has(acl ACL) bool { return slices.Contains(a.byScope[acl.sco
 // on returns the ACLs that apply to the whole scope.
 func (a Authorizer) on(s scope) iter.Seq[ACL] {
 	return func(yield func(ACL) bool) {
-		stops := func(s scope) bool {
-			return slices.ContainsFunc(a.byScope[s], func(acl ACL) bool { return !yield(acl) })
+		stops := func(candidate scope) bool {
+			return candidate.covers(s) && slices.ContainsFunc(a.byScope[candidate], func(acl ACL) bool { return !yield(acl) })
 		}
 
 		for length := range len(s.name) {
@@ -157,7 +171,7 @@ func (a Authorizer) on(s scope) iter.Seq[ACL] {
 				return
 			}
 		}
-		if s.pattern != prefixed && !s.isAll() && stops(s) {
+		if s.name != wildcard && stops(scope{s.kind, literal, s.name}) {
 			return
 		}
 		stops(scope{s.kind, literal, wildcard})

@@ -23,6 +23,7 @@
 //	listeners.go     rules: listeners, and how clients log in
 //	quotas.go        rules: quotas, and quotatraffic.go those that the traffic exceeds
 //	acls.go          rules: ACLs that lock out Terraform or everyone; authorizer.go reads ACLs as Kafka does
+//	dialect.go       how versions of Kafka differ in that, and which hosts an ACL matches
 //	aclchanges.go    all changes of ACLs in a plan; access.go: which clients they take access from
 //	uses.go          rules: ACLs and credentials of running applications
 //	self.go          Terraform as a client, and its own credential

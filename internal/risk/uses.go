@@ -5,6 +5,7 @@ package risk
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -19,6 +20,10 @@ type Use struct {
 	Group, TransactionalID string
 	// Hosts has the addresses of the members of a group.
 	Hosts []string
+	// IsInternal says that the topic is a changelog or a repartition topic, which its group also writes.
+	IsInternal bool
+	// IsIdempotent says that the producer needs IdempotentWrite on the cluster.
+	IsIdempotent bool
 
 	// Seen says in one sentence what shows the application.
 	Seen string
@@ -26,21 +31,36 @@ type Use struct {
 	IsDoubtful bool
 	// NotRead says why it is unknown whether there is such an application, with the remedy.
 	NotRead string
+	// TopicIsPrefix and GroupIsPrefix say that the name stands for all that begin with it, which brokers may hide.
+	TopicIsPrefix, GroupIsPrefix bool
 }
 
-func (u Use) needs() []need {
-	operation := "Write"
-	if u.Group != "" {
-		operation = "Read"
+const idempotentWrite = "IdempotentWrite"
+
+func (u Use) needs(d Dialect) []need {
+	var needs []need
+	add := func(kind, name, operation string) {
+		switch {
+		case name == "":
+		case kind == "Topic" && u.TopicIsPrefix, kind == "Group" && u.GroupIsPrefix:
+			needs = append(needs, need{scope{kind, prefixed, name}, operation})
+		case name == wildcard && (kind == "Topic" || u.NotRead != ""): // it stands for all
+			needs = append(needs, need{scope{kind, literal, name}, operation})
+		default:
+			needs = append(needs, need{d.resource(kind, name), operation})
+		}
 	}
 
-	var needs []need
-	for _, s := range []scope{
-		{"Topic", literal, u.Topic}, {"Group", literal, u.Group}, {"TransactionalID", literal, u.TransactionalID},
-	} {
-		if s.name != "" {
-			needs = append(needs, need{s, operation})
-		}
+	if u.Group != "" {
+		add("Topic", u.Topic, "Read")
+		add("Group", u.Group, "Read")
+	}
+	if u.Group == "" || u.IsInternal {
+		add("Topic", u.Topic, "Write")
+	}
+	add("TransactionalID", u.TransactionalID, "Write")
+	if u.IsIdempotent {
+		needs = append(needs, need{clusterScope, idempotentWrite})
 	}
 	return needs
 }
@@ -60,8 +80,16 @@ func (f ACLFacts) Threats(change ACLChange, changes *ACLChanges) []Threat {
 	var threats []Threat
 	add := func(changed ACL, takes func(operation string) bool) {
 		t := Threat{ACL: changed.widest(), changed: changed}
-		t.Reads = (t.ResourceType == "Topic" || t.ResourceType == "Group") && takes("Read")
-		t.Writes = (t.ResourceType == "Topic" || t.ResourceType == "TransactionalID") && takes("Write")
+		switch t.ResourceType {
+		case "Topic":
+			t.Reads, t.Writes = takes("Read"), takes("Write")
+		case "Group":
+			t.Reads = takes("Read")
+		case "TransactionalID":
+			t.Writes = takes("Write")
+		case "Cluster":
+			t.Writes = f.Dialect.NeedsIdempotentWrite && takes(idempotentWrite)
+		}
 		if t.Reads || t.Writes {
 			threats = append(threats, t)
 		}
@@ -77,17 +105,18 @@ func (f ACLFacts) Threats(change ACLChange, changes *ACLChanges) []Threat {
 }
 
 // Outages judges a threat against the uses of its resources. Kafka does not say which principal a client has. So it is
-// an outage only if every principal that has the access now loses it, and a note if some do.
+// an outage only if all principals but administrators lose the access that they have now, and a note if some do.
 func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 	var findings, notes []Finding
 	reported := map[string]bool{}
 
-	for _, use := range uses {
+	hit, guessed := f.hitBy(t, slices.Concat(uses, changes.guessed), changes), changes.addGuesses(uses)
+	for i, use := range slices.Concat(hit, guessed) {
 		if reported[use.Topic] {
 			continue
 		}
 		switch finding, found := f.judgeUse(t.changed, use, changes); {
-		case !found:
+		case !found, finding.IsNote() && i >= len(hit):
 		case finding.IsNote():
 			notes = append(notes, finding)
 		default:
@@ -95,25 +124,69 @@ func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 		}
 	}
 
-	if len(findings) > 0 || len(notes) == 0 {
+	if len(findings) > 0 || len(notes) == 0 || !changes.isFirstNote(t) {
 		return findings
 	}
-	if len(notes) > 1 {
-		notes[0].Detail += fmt.Sprintf("\n\nNot shown: %s with the same doubt.", display.Count(len(notes)-1, "more case"))
-	}
+	notes[0].Detail += fmt.Sprintf(" Check that no running client of %s needs this access, or another one that the plan takes from it.",
+		describePrincipal(t.Principal))
 	return notes[:1]
 }
 
+// addGuesses records and returns the uses that come from the ACLs of a changed principal, because brokers show neither
+// the topics of a transactional ID nor hidden groups. A change of another principal guesses other uses. So that the
+// order does not matter, each guess is judged against the earlier changes and against the later ones.
+func (c *ACLChanges) addGuesses(uses []Use) []Use {
+	before := len(c.guessed)
+	for _, use := range uses {
+		if use.NotRead != "" || use.TransactionalID != "" {
+			c.guessed = append(c.guessed, use)
+		}
+	}
+	return c.guessed[before:]
+}
+
+// hitBy returns the uses from which a threat takes a permission, with any value that the brokers' default may have.
+func (f ACLFacts) hitBy(t Threat, uses []Use, changes *ACLChanges) []Use {
+	var hit []Use
+	for _, use := range uses {
+		applies := func(n need) bool { return t.scope().covers(n.resource) }
+		if !slices.ContainsFunc(use.needs(f.Dialect), applies) {
+			continue
+		}
+		if f.Unprotected != Open && (access{f.Authorizer, changes, false}).isCause(t.changed, use) ||
+			f.Unprotected != Closed && (access{f.Authorizer, changes, true}).isCause(t.changed, use) {
+			hit = append(hit, use)
+		}
+	}
+	return hit
+}
+
+// isFirstNote reports whether the plan has no note about the principal of a threat so far. A retired application can
+// have hundreds of ACLs. Terraform drops the warnings of a replacement, so its note does not count.
+func (c *ACLChanges) isFirstNote(t Threat) bool {
+	isFirst := !c.noted[t.Principal]
+	if t.changed.Permission != allow || !c.isReplaced(t.changed) {
+		c.noted[t.Principal] = true
+	}
+	return isFirst
+}
+
 func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding, found bool) {
-	got := access{f.Authorizer, changes, f.Unprotected == Open}.impactOf(changed, use)
+	got := access{f.Authorizer, changes, f.Unprotected == Open}.impactOf(use)
 
 	// If brokers hide their default, only a loss with both values is certain.
 	dependsOnDefault := false
 	if f.Unprotected == MaybeOpen || f.Unprotected == Unreadable {
-		ifOpen := access{f.Authorizer, changes, true}.impactOf(changed, use)
+		ifOpen := access{f.Authorizer, changes, true}.impactOf(use)
 		if dependsOnDefault = got.isTotal() != ifOpen.isTotal(); len(got.causes) == 0 || ifOpen.isTotal() {
 			got = ifOpen
 		}
+	}
+
+	// The topic of a transactional ID is a guess. That alone loses nothing, because the topic has a use of its own.
+	takesID := func(acl ACL) bool { return acl.ResourceType == "TransactionalID" }
+	if len(got.causes) == 0 || use.TransactionalID != "" && !slices.ContainsFunc(got.causes, takesID) {
+		return Finding{}, false
 	}
 
 	isUnknown := slices.ContainsFunc(got.causes, func(acl ACL) bool {
@@ -127,13 +200,10 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 	}
 
 	switch plan := describeCauses(got.causes, changes); {
-	case len(got.causes) == 0, !got.isTotal() && (use.NotRead != "" || isUnknown):
-		return Finding{}, false
 	case !got.isTotal():
-		return doubt(use, plan, fmt.Sprintf("%s keeps this access, and Kafka does not show which principal a client has.",
-			describePrincipal(got.keeper))), true
+		return doubt(use, plan, describeKeeper(got.keeper, changed)), true
 	case use.IsDoubtful || use.Topic == "":
-		return doubt(use, plan, "No principal keeps this access."), true
+		return doubt(use, plan, got.describeLoss("has this access")), true
 	case isUnknown:
 		return NotChecked(Outage, object, question, "some attributes of an ACL are not known until the apply. "+use.Seen), true
 	case use.NotRead != "":
@@ -143,15 +213,39 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 	case dependsOnDefault:
 		return doubt(use, plan, "The result depends on allow.everyone.if.no.acl.found, whose value the brokers hide."), true
 	default:
-		return lostAccess(use, plan, got.causes), true
+		return lostAccess(use, plan, got), true
 	}
 }
 
-func (i impact) isTotal() bool { return len(i.causes) > 0 && i.keeper == "" }
+// describeLoss returns the sentences about an impact without a keeper. may completes "Every principal that".
+func (i impact) describeLoss(may string) string {
+	if len(i.administrators) == 0 {
+		return fmt.Sprintf("Every principal that %s now loses that access, so the clients fail unless they are super users.", may)
+	}
+
+	var names []string
+	for _, principal := range i.administrators {
+		names = append(names, describePrincipal(principal))
+	}
+	return fmt.Sprintf("The clients fail unless they are super users, or log in as a principal that %s now only through "+
+		"an ACL on all topics or groups: %s.", may, display.Names(names))
+}
+
+// describeKeeper says why a loss is no proof. A later change of the plan may hit the keeper, so it speaks of the present.
+func describeKeeper(keeper string, changed ACL) string {
+	switch keeper {
+	case everyone:
+		return "That hits only some users or hosts, and Kafka does not show which ones the clients have."
+	case changed.Principal:
+		return "That hits only some hosts, and Kafka does not show where a producer runs."
+	default:
+		return fmt.Sprintf("%q has this access now as well, and Kafka does not show which principal a client has.", keeper)
+	}
+}
 
 func describePrincipal(principal string) string {
 	if principal == everyone {
-		return "Some user"
+		return "any user"
 	}
 	return fmt.Sprintf("%q", principal)
 }
@@ -165,7 +259,7 @@ func describeCauses(causes []ACL, changes *ACLChanges) string {
 		switch {
 		case acl.Permission != allow:
 			parts = append(parts, "adds an ACL that "+acl.widest().effect())
-		case !changes.givenUp[acl]:
+		case changes.isReplaced(acl):
 			parts = append(parts, "deletes and re-creates the ACL that "+acl.effect())
 		default:
 			parts = append(parts, "deletes the ACL that "+acl.effect())
@@ -177,57 +271,81 @@ func describeCauses(causes []ACL, changes *ACLChanges) string {
 	return "This plan " + strings.Join(parts, ", and ") + "."
 }
 
+// doubt returns a note to which Outages adds what to do.
 func doubt(use Use, plan, reason string) Finding {
-	return Note("Change of ACLs may stop a running application",
-		fmt.Sprintf("%s %s %s Check that no running client depends on this access.", use.Seen, plan, reason))
+	return Note("Change of ACLs may stop a running application", use.sign()+" "+plan+" "+reason)
 }
 
-func lostAccess(use Use, plan string, causes []ACL) Finding {
+// sign returns the sentence about what shows the application, or about why the provider could not look.
+func (u Use) sign() string {
+	return cmp.Or(u.Seen, fmt.Sprintf("The provider did not check whether topic %q is in use: %s", u.Topic, u.NotRead))
+}
+
+func lostAccess(use Use, plan string, got impact) Finding {
 	summary := fmt.Sprintf("Producers will lose access to topic %q", use.Topic)
-	lost := "write to the topic"
+	may := "may write to the topic"
 	remedy := "Stop the producers first. If they have stopped, wait until their last record is an hour old, or accept the risk."
-	switch {
-	case use.Group != "":
+	if use.Group != "" {
 		summary = fmt.Sprintf("Group %q will lose access to topic %q", use.Group, use.Topic)
-		lost, remedy = "read the topic in this group", "Stop the application first."
+		may, remedy = "may read the topic in this group", "Stop the application first."
+	}
+	switch {
+	case use.IsInternal:
+		may = "may read and write the topic in this group"
 	case use.TransactionalID != "":
-		lost = "write to the topic with this ID"
+		may = "may write to the topic with this ID"
 	}
 
-	if slices.ContainsFunc(causes, func(acl ACL) bool { return acl.Permission == allow }) {
+	if slices.ContainsFunc(got.causes, func(acl ACL) bool { return acl.Permission == allow }) {
 		remedy += "\n\nIf a new ACL replaces a deleted one, apply the new one first, because Terraform may delete before it creates. " +
 			renameAdvice
 	} else {
 		remedy += " If the clients must keep running, remove the Deny."
 	}
-	return Harm(Outage, use.Topic, summary, fmt.Sprintf(
-		"%s %s Every principal that may %s now loses that access, so the clients fail unless they are super users. %s",
-		use.Seen, plan, lost, remedy))
+	return Harm(Outage, use.Topic, summary, strings.Join([]string{use.Seen, plan, got.describeLoss(may), remedy}, " "))
 }
 
-// PossibleReads returns one use for each pair of a topic and a group that the threat may concern. It stands in for
-// groups that cannot be listed. The name in a prefixed ACL stands for all that begin with it.
-func (a Authorizer) PossibleReads(t Threat) []Use {
-	otherType := "Group"
-	if t.ResourceType == "Group" {
-		otherType = "Topic"
+// PossibleReads returns one use for each pair of a topic and a group that the threat may concern, as far as the ACLs of
+// its principal name them. It stands in for groups that cannot be listed, and reason says why.
+func (a Authorizer) PossibleReads(t Threat, reason string) []Use {
+	principals := []string{t.Principal}
+	if t.Principal == everyone {
+		principals = append(principals, slices.Sorted(maps.Keys(a.byPrincipal))...)
 	}
-
-	var names []string
-	for _, acl := range a.Allows(t.Principal, otherType, "Read") {
-		names = append(names, acl.ResourceName)
-	}
-	slices.Sort(names)
 
 	var uses []Use
-	for _, name := range append(slices.Compact(names), wildcard) {
-		use := Use{Topic: t.ResourceName, Group: name}
-		if t.ResourceType == "Group" {
-			use = Use{Topic: name, Group: t.ResourceName}
+	seen := map[[2]scope]bool{}
+	for _, principal := range principals {
+		groups := a.readScopes(principal, "Group", t)
+		for _, topic := range a.readScopes(principal, "Topic", t) {
+			for _, group := range groups {
+				if pair := [2]scope{topic, group}; !seen[pair] {
+					seen[pair] = true
+					uses = append(uses, Use{
+						Topic: topic.name, TopicIsPrefix: topic.pattern == prefixed,
+						Group: group.name, GroupIsPrefix: group.pattern == prefixed,
+						NotRead: reason,
+					})
+				}
+			}
 		}
-		uses = append(uses, use)
 	}
 	return uses
+}
+
+// readScopes returns the topics or groups that a principal may read, as far as the threat concerns them.
+func (a Authorizer) readScopes(principal, kind string, t Threat) []scope {
+	all := []scope{{kind, literal, wildcard}}
+	for acl := range a.of(principal) {
+		if acl.Permission == allow && acl.ResourceType == kind && acl.decides("Read") {
+			all = append(all, acl.scope())
+		}
+	}
+
+	if kind != t.ResourceType {
+		return all
+	}
+	return append(slices.DeleteFunc(all, func(s scope) bool { return !t.scope().covers(s) }), t.scope())
 }
 
 // UsedCredential returns the note about a credential that is deleted or gets a new password, if its user has ACLs on

@@ -42,6 +42,7 @@ func TestChangesOfACLsAddUpInEveryOrder(t *testing.T) {
 		topic, group, write = "Allow app Read Topic orders", "Allow app Read Group billing", "Allow app Write Topic orders"
 		topic2, group2      = "Allow two Read Topic orders", "Allow two Read Group billing"
 		transactions        = "Allow app Write TransactionalID shop-+"
+		admin, adminGroups  = "Allow admin All Topic *", "Allow admin All Group *"
 		outage              = "outage:orders"
 	)
 	type list = []string
@@ -49,6 +50,7 @@ func TestChangesOfACLsAddUpInEveryOrder(t *testing.T) {
 	reader := Use{Topic: "orders", Group: "billing", Hosts: list{"10.0.0.5"}}
 	twoHosts := Use{Topic: "orders", Group: "billing", Hosts: list{"10.0.0.5", "10.0.1.5"}}
 	writer, transactional := Use{Topic: "orders"}, Use{Topic: "orders", TransactionalID: "shop-1"}
+	streams := Use{Topic: "orders", Group: "billing", IsInternal: true}
 
 	for name, c := range map[string]struct {
 		acls, plan  list
@@ -74,6 +76,25 @@ func TestChangesOfACLsAddUpInEveryOrder(t *testing.T) {
 		"not in the group":          {list{topic, group, topic2}, list{"-" + topic2}, reader, Closed, ""},
 		"the other is denied":       {list{topic, group, topic2, group2, "Deny two All Group *"}, list{"-" + topic}, reader, Closed, outage},
 		"only a super user reads":   {list{topic}, list{"-" + topic}, reader, Closed, ""},
+
+		"an administrator":       {list{topic, group, admin, adminGroups}, list{"-" + topic}, reader, Closed, outage},
+		"a mirror":               {list{write, "Allow mirror Write Topic *"}, list{"-" + write}, writer, Closed, outage},
+		"Deny beside an admin":   {list{write, admin}, list{"+Deny app All Topic *"}, writer, Closed, outage},
+		"the admin leaves":       {list{write, admin}, list{"-" + admin}, writer, Closed, "note"},
+		"one of two admins":      {list{admin, "Allow app Write Topic *"}, list{"-Allow app Write Topic *"}, writer, Closed, outage},
+		"an admin changes hosts": {list{admin}, list{admin + " > " + admin + " 10.0.0.9"}, writer, Closed, "note"},
+		"its own wildcard stays": {list{write, admin, "Allow app Write Topic *"}, list{"-" + write}, writer, Closed, ""},
+		"everyone's wildcard":    {list{write, admin, "Allow * Write Topic *"}, list{"-" + write}, writer, Closed, ""},
+		"an admin with a prefix": {list{write, admin, "Allow admin Write Topic ord+"}, list{"-" + write}, writer, Closed, "note"},
+		"a reader in any group":  {list{topic, group, topic2, "Allow two Read Group *"}, list{"-" + topic}, reader, Closed, "note"},
+		"but not in a named one": {list{topic, group, topic2, "Allow two Read Group *"}, list{"-" + group}, reader, Closed, outage},
+		"both are in any group":  {list{topic, "Allow app Read Group *", topic2, "Allow two Read Group *"}, list{"-Allow app Read Group *"}, reader, Closed, "note"},
+		"Write of a changelog":   {list{topic, group, write}, list{"-" + write}, streams, Closed, outage},
+		"Read of a changelog":    {list{topic, group, write}, list{"-" + topic}, streams, Closed, outage},
+		"the prefix *":           {list{admin}, list{admin + " > " + admin + "+"}, writer, Closed, outage},
+		"the prefix * stays":     {list{admin, admin + "+"}, list{"-" + admin}, writer, Closed, outage},
+		"a host name":            {list{write}, list{write + " > " + write + " localhost"}, writer, Closed, outage},
+		"a short IPv6 address":   {list{write}, list{write + " > " + write + " ::1"}, writer, Closed, outage},
 
 		"Deny":               {list{topic, group}, list{"+Deny app Read Topic ord+"}, reader, Closed, outage},
 		"Deny of Describe":   {list{topic, group}, list{"+Deny * Describe Group billing"}, reader, Closed, outage},
@@ -121,13 +142,7 @@ func TestChangesOfACLsAddUpInEveryOrder(t *testing.T) {
 		facts.Unprotected = c.unprotected
 
 		for _, order := range orders(c.plan) {
-			findings := planOf(facts, order, func(change ACLChange, changes *ACLChanges) (found []Finding) {
-				for _, threat := range facts.Threats(change, changes) {
-					found = append(found, facts.Outages(threat, []Use{c.use}, changes)...)
-				}
-				return found
-			})
-			if got := worstOf(findings); got != c.want {
+			if got := worstOf(outagesOf(facts, c.use, order...)); got != c.want {
 				t.Errorf("%s, %q: %q, want %q", name, order, got, c.want)
 			}
 		}
@@ -143,17 +158,14 @@ func TestGroupsThatCannotBeListed(t *testing.T) {
 	}{
 		{nil, topic, "outage:orders?"},
 		{nil, group, "outage:orders?"},
-		{[]string{"Allow two Read Topic *", "Allow two Read Group *"}, topic, ""},
+		{[]string{"Allow admin Read Topic *", "Allow admin Read Group *"}, topic, "outage:orders?"},
+		{[]string{"Allow two Read Topic orders", "Allow two Read Group *"}, topic, "note"},
 		{[]string{"Allow app Read Topic *"}, group, "outage:acl/all-topics? outage:orders?"},
 	} {
 		facts := clusterWith(terraform, append(c.other, topic, group)...)
 		findings := planOf(facts, []string{"-" + c.removed}, func(change ACLChange, changes *ACLChanges) []Finding {
 			threat := facts.Threats(change, changes)[0]
-			uses := facts.PossibleReads(threat)
-			for i := range uses {
-				uses[i].NotRead = "denied"
-			}
-			return facts.Outages(threat, uses, changes)
+			return facts.Outages(threat, facts.PossibleReads(threat, "denied"), changes)
 		})
 		if got := worstOf(findings); got != c.want {
 			t.Errorf("%+v: %q", c, got)
@@ -229,16 +241,69 @@ func TestLockoutOfTheApplyUser(t *testing.T) {
 		facts := clusterWith(self, append(c.acls, plans)...)
 
 		for _, order := range orders(c.plan) {
-			findings := planOf(facts, order, func(change ACLChange, changes *ACLChanges) []Finding {
-				found := append(facts.Removal(change.Removed, changes.Leaving), facts.LastAdmin(change, changes)...)
-				if change.Added != (ACL{}) {
-					found = append(found, facts.Addition(change.Added)...)
-				}
-				return found
-			})
-			if got := worstOf(findings); got != c.want {
+			if got := worstOf(planOf(facts, order, facts.Lockouts)); got != c.want {
 				t.Errorf("%s, %q: %q, want %q", name, order, got, c.want)
 			}
 		}
+	}
+}
+
+// outagesOf plans changes that all concern one use.
+func outagesOf(facts ACLFacts, use Use, changes ...string) []Finding {
+	return planOf(facts, changes, func(change ACLChange, changes *ACLChanges) (found []Finding) {
+		for _, threat := range facts.Threats(change, changes) {
+			found = append(found, facts.Outages(threat, []Use{use}, changes)...)
+		}
+		return found
+	})
+}
+
+func TestOlderBrokersReadACLsDifferently(t *testing.T) {
+	const write, idempotent = "Allow app Write Topic orders 10.0.0.5", "Allow app IdempotentWrite Cluster kafka-cluster"
+	const widened = write + " > Allow app Write Topic orders 10.0.0.0/24"
+	mayBeIdempotent := Use{Topic: "orders", IsIdempotent: true, IsDoubtful: true}
+
+	for _, c := range []struct {
+		dialect      Dialect
+		use          Use
+		change, want string
+	}{
+		{Dialect{}, Use{Topic: "orders"}, widened, ""},
+		{Dialect{IgnoresRanges: true}, Use{Topic: "orders"}, widened, "outage:orders"},
+		{Dialect{IgnoresRanges: true}, Use{Topic: "orders"}, "+Deny app All Topic * 10.0.0.0/24", ""},
+		{Dialect{}, mayBeIdempotent, "-" + idempotent, ""},
+		{Dialect{NeedsIdempotentWrite: true}, mayBeIdempotent, "-" + idempotent, "note"},
+		{Dialect{NeedsIdempotentWrite: true}, mayBeIdempotent, "+Deny app Describe Cluster kafka-cluster", ""},
+	} {
+		facts := clusterWith(terraform, write, idempotent)
+		facts.Dialect = c.dialect
+		if got := verdicts(outagesOf(facts, c.use, c.change)); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestHiddenResourcesOfAPrefix(t *testing.T) {
+	const prefix = "Allow app Write Topic ord+"
+	hidden := Use{Topic: "ord", TopicIsPrefix: true, NotRead: "denied"}
+	found := outagesOf(clusterWith(terraform, prefix), hidden, prefix+" > Allow app Write Topic ord")
+	if got := verdicts(found); got != "outage:ord?" {
+		t.Errorf("The prefix becomes a whole name: %q", got)
+	}
+}
+
+func TestMessagesNameAdministratorsAndPromiseNoAccess(t *testing.T) {
+	writers := []string{"Allow a Write Topic orders", "Allow a Write Topic other", "Allow b Write Topic orders"}
+	facts := clusterWith(terraform, append(writers, "Allow ui All Topic *", "Allow mirror Write Topic *")...)
+
+	found := outagesOf(facts, Use{Topic: "orders"}, "+Deny a Write Topic ord+", "-"+writers[0], "-"+writers[2])
+	if got := verdicts(found); got != "note outage:orders" {
+		t.Fatalf("Want one note about a, and the outage: %v", found)
+	}
+	if note := found[0].Detail; !strings.Contains(note, `"User:b" has this access now`) || strings.Contains(note, "keeps") {
+		t.Errorf("The note: %s", note)
+	}
+	if harm := found[1].Detail; !strings.Contains(harm, `"User:mirror", "User:ui"`) {
+		t.Errorf("The outage: %s", harm)
 	}
 }

@@ -36,6 +36,7 @@ func (r *Run) ACLs(ctx context.Context) *PlannedACLs {
 		}
 
 		authorizer := risk.NewAuthorizer(acls, r.Self(ctx))
+		authorizer.Dialect = risk.Dialect(r.Kafka.ACLDialect())
 		return &PlannedACLs{Authorizer: authorizer, Facts: risk.ACLFacts{Authorizer: authorizer}, Changes: risk.NewACLChanges()}
 	})
 }

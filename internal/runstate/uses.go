@@ -16,23 +16,20 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// ProbeTopic is a name that is unlikely to have an ACL or a topic. The provider only asks whether it exists.
-const ProbeTopic = "_terraform.provider.kafka.probe"
-
 // Uses returns the signs of running applications on the resources of an ACL that the plan changes.
 func (r *Run) Uses(ctx context.Context, t risk.Threat) []risk.Use {
-	var uses []risk.Use
-	if t.Reads {
-		uses = r.readers(ctx, t)
-	}
-
 	switch {
-	case t.Writes && t.ResourceType == "Topic":
-		uses = append(uses, r.writers(ctx, t.ACL)...)
-	case t.Writes:
-		uses = r.transactionalWriters(ctx, t)
+	case t.ResourceType == "TransactionalID":
+		return r.transactionalWriters(ctx, t)
+	case t.ResourceType == "Cluster":
+		return r.idempotentWriters(ctx, t)
+	case !t.Writes:
+		return r.readers(ctx, t)
+	case t.Reads:
+		return append(r.readers(ctx, t), r.writers(ctx, t.ACL)...)
+	default:
+		return append(r.streamsWriters(ctx, t), r.writers(ctx, t.ACL)...)
 	}
-	return uses
 }
 
 // TopicsInUse returns the signs of running applications on the topics for which a principal has an Allow of its own.
@@ -78,10 +75,7 @@ func (r *Run) readers(ctx context.Context, t risk.Threat) []risk.Use {
 	}
 
 	if _, reason := r.Groups(ctx); reason != "" {
-		for _, use := range r.ACLs(ctx).Authorizer.PossibleReads(t) {
-			use.NotRead = reason
-			uses = append(uses, use)
-		}
+		uses = append(uses, r.ACLs(ctx).Authorizer.PossibleReads(t, reason)...)
 	}
 	return uses
 }
@@ -95,8 +89,71 @@ func (r *Run) reads(ctx context.Context) []risk.Use {
 		for _, group := range groups {
 			uses = append(uses, readsOf(group)...)
 		}
-		return uses
+		return append(uses, r.internalTopics(ctx, groups)...)
 	})
+}
+
+// internalTopics returns a use for each changelog and repartition topic of the running Streams applications. Their
+// groups do not show a changelog among the topics that they read, and it may be quiet for hours.
+func (r *Run) internalTopics(ctx context.Context, groups []*kafkaapi.ConsumerGroup) []risk.Use {
+	var uses []risk.Use
+	for _, group := range groups {
+		topics := group.StreamsTopics
+		if group.Members != 0 && (group.ReadsUnknown || group.Streams && group.ProtocolType != "streams") {
+			topics = slices.DeleteFunc(slices.Clone(r.topicNames(ctx).names), func(topic string) bool {
+				return !strings.HasPrefix(topic, group.Name+"-") || !looksInternal(topic)
+			})
+		}
+
+		for _, topic := range topics {
+			uses = append(uses, risk.Use{
+				Topic: topic, Group: group.Name, Hosts: group.Hosts, IsInternal: true,
+				Seen: fmt.Sprintf("The Kafka Streams application %q is running, and %q is one of its internal topics.", group.Name, topic),
+			})
+		}
+	}
+	return uses
+}
+
+// streamsWriters returns the Streams applications that write internal topics of a threat.
+func (r *Run) streamsWriters(ctx context.Context, t risk.Threat) []risk.Use {
+	topics, _ := r.topicsOf(ctx, []risk.ACL{t.ACL})
+	topics = slices.DeleteFunc(topics, func(topic string) bool { return !looksInternal(topic) })
+	if len(topics) == 0 {
+		return nil
+	}
+
+	var uses []risk.Use
+	for _, use := range r.reads(ctx) {
+		if use.IsInternal && t.Covers(use.Topic) {
+			uses = append(uses, use)
+		}
+	}
+
+	if _, reason := r.Groups(ctx); reason != "" {
+		uses = append(uses, risk.Use{Topic: topics[0], IsDoubtful: true,
+			Seen: fmt.Sprintf("The provider did not check whether a Kafka Streams application writes topic %q: %s", topics[0], reason)})
+	}
+	return uses
+}
+
+// looksInternal reports whether Kafka Streams gives such names to its topics. Those of foreign-key joins end in "-topic".
+func looksInternal(topic string) bool {
+	return slices.ContainsFunc([]string{"-changelog", "-repartition", "-subscription-registration-topic", "-subscription-response-topic"},
+		func(suffix string) bool { return strings.HasSuffix(topic, suffix) })
+}
+
+// idempotentWriters returns the topics in use that the principal of a threat may write. Brokers that need
+// IdempotentWrite do not show whether a producer is idempotent.
+func (r *Run) idempotentWriters(ctx context.Context, t risk.Threat) []risk.Use {
+	uses := r.writers(ctx, r.ACLs(ctx).Authorizer.Allows(t.Principal, "Topic", "Write")...)
+	for i := range uses {
+		uses[i].IsIdempotent, uses[i].IsDoubtful = true, true
+		if uses[i].Seen != "" {
+			uses[i].Seen += " If its producer is idempotent, it needs IdempotentWrite on these brokers."
+		}
+	}
+	return uses
 }
 
 func readsOf(group *kafkaapi.ConsumerGroup) []risk.Use {
@@ -140,11 +197,12 @@ func (r *Run) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
 		switch w := writes[topic]; {
 		case w.Recent():
 			uses = append(uses, risk.Use{Topic: topic, Seen: fmt.Sprintf("Topic %q got a record %s.", topic, w.LastWrite())})
-		case w.NotRead != "" && topic == ProbeTopic:
+		case w.NotRead != "" && topic == kafkaapi.UnprotectedTopic:
 			uses = append(uses, risk.Use{Topic: "*",
 				NotRead: `the principal may not describe all topics. It needs DESCRIBE on Topic "*".`})
 		case w.NotRead != "":
-			uses = append(uses, risk.Use{Topic: topic, NotRead: w.NotRead})
+			isPrefix := slices.ContainsFunc(acls, func(acl risk.ACL) bool { return acl.IsPattern() && acl.ResourceName == topic })
+			uses = append(uses, risk.Use{Topic: topic, TopicIsPrefix: isPrefix, NotRead: w.NotRead})
 		case w.MaybeRecent():
 			uses = append(uses, risk.Use{Topic: topic, IsDoubtful: true,
 				Seen: fmt.Sprintf("Topic %q has timestamps in the future, which hide the time of its last record.", topic)})
@@ -163,7 +221,7 @@ func (r *Run) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string, r
 	for _, acl := range acls {
 		switch {
 		case acl.IsPattern() && acl.ResourceName == "*":
-			topics = append(topics, ProbeTopic)
+			topics = append(topics, kafkaapi.UnprotectedTopic)
 		case kafkaapi.FitsTopicName(acl.ResourceName) && strings.Trim(acl.ResourceName, ".") != "":
 			topics = append(topics, acl.ResourceName)
 		}
@@ -171,10 +229,7 @@ func (r *Run) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string, r
 			continue
 		}
 
-		all := r.Plan().topicNames.Value(func() topicNames {
-			names, err := r.Kafka.TopicNames(ctx)
-			return topicNames{names, notRead(err)}
-		})
+		all := r.topicNames(ctx)
 		reason = all.notRead
 		for _, name := range all.names {
 			if acl.Covers(name) && !slices.Contains(writtenByBrokers, name) {
@@ -193,6 +248,13 @@ var writtenByBrokers = []string{"__consumer_offsets", "__transaction_state", "__
 type topicNames struct {
 	names   []string
 	notRead string
+}
+
+func (r *Run) topicNames(ctx context.Context) topicNames {
+	return r.Plan().topicNames.Value(func() topicNames {
+		names, err := r.Kafka.TopicNames(ctx)
+		return topicNames{names, notRead(err)}
+	})
 }
 
 // transactionalWriters returns the transactional IDs in use that a threat concerns. Kafka shows the topics of an ID only

@@ -65,14 +65,14 @@ func readUnprotected(ctx context.Context, kafka *kafkaapi.Client, authorizer ris
 		return risk.Open, nil
 	case broker.Err == nil && (!isSet || setting.Value != ""):
 		return risk.Closed, nil
-	case authorizer.ProtectsTopic(runstate.ProbeTopic):
+	case authorizer.ProtectsTopic(kafkaapi.UnprotectedTopic):
 		return risk.MaybeOpen, broker.Err
 	}
 
 	_, hasSuperUsers := kafkaapi.FindConfig(broker.Configs, superUsers)
 	isOrdinaryUser := broker.Err == nil && !hasSuperUsers
 
-	switch probed := kafka.DescribeTopics(ctx, []string{runstate.ProbeTopic})[0].Err; {
+	switch probed := kafka.DescribeTopics(ctx, []string{kafkaapi.UnprotectedTopic})[0].Err; {
 	case errors.Is(probed, kafkaapi.ErrNotAuthorized):
 		return risk.Closed, nil
 	case errors.Is(probed, kafkaapi.ErrUnknownTopic) && isOrdinaryUser:

@@ -39,7 +39,7 @@ func checkRisks(ctx context.Context, run *runstate.Run, before, after kafkaapi.A
 
 	acls.Lock()
 	defer acls.Unlock()
-	return run.Report(slices.Concat(c.lockouts(), acls.Facts.Gaps(c.change, acls.Changes), c.shorten(c.outages()))...)
+	return run.Report(slices.Concat(acls.Facts.Lockouts(c.change, acls.Changes), acls.Facts.Gaps(c.change, acls.Changes), c.shorten(c.outages()))...)
 }
 
 // check is the check of one resource.
@@ -79,17 +79,6 @@ func (c *check) readFacts(ctx context.Context) {
 	c.acls.ReadDefault.Do(func() { c.acls.Facts = withDefault(ctx, c.run, c.acls.Authorizer) })
 }
 
-// lockouts needs the lock of the ACLs.
-func (c *check) lockouts() []risk.Finding {
-	facts, changes := c.acls.Facts, c.acls.Changes
-
-	findings := append(facts.Removal(c.change.Removed, changes.Leaving), facts.LastAdmin(c.change, changes)...)
-	if c.change.Added != (risk.ACL{}) {
-		findings = append(findings, facts.Addition(c.change.Added)...)
-	}
-	return findings
-}
-
 // outages needs the lock of the ACLs.
 func (c *check) outages() []risk.Finding {
 	var findings []risk.Finding
@@ -115,11 +104,17 @@ func (c *check) shorten(findings []risk.Finding) []risk.Finding {
 	})
 	findings = slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() })
 
-	if more := len(findings) - shownOutages; more > 0 {
-		findings = findings[:shownOutages]
-		findings[shownOutages-1].Detail += fmt.Sprintf("\n\nNot shown: %s.", display.Count(more, "more topic"))
+	if len(findings) <= shownOutages {
+		return findings
 	}
-	return findings
+
+	// One edit of accept_risks must be enough, so the others keep their IDs.
+	rest, last := findings[shownOutages:], &findings[shownOutages-1]
+	last.Detail += fmt.Sprintf("\n\nThis change has a risk for %s:\n", display.Count(len(rest), "more topic"))
+	for _, f := range rest {
+		last.Detail += "\nRisk: " + f.ID()
+	}
+	return findings[:shownOutages]
 }
 
 func (c *check) fails(f risk.Finding) bool { return !f.IsNote() && c.run.Risks.Fails(f) }

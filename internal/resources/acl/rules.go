@@ -3,7 +3,6 @@
 package acl
 
 import (
-	"encoding/binary"
 	"fmt"
 	"net/netip"
 	"regexp"
@@ -17,6 +16,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // Brokers do not validate ACLs at plan, so the provider applies their rules itself. An ACL
@@ -63,8 +63,7 @@ func misspelled(at path.Path, written, meant string) diag.Diagnostic {
 		"Kafka compares the text exactly, so %s does not match %[2]s. Write %[2]s.", diagnostics.QuoteHCL(written), diagnostics.QuoteHCL(meant)))
 }
 
-// hostSpelling returns an address as Java's InetAddress.getHostAddress prints it, because the authorizer compares
-// that text. It returns other hosts without the white space around them.
+// hostSpelling returns an address as the authorizer spells it, and other hosts without the white space around them.
 func hostSpelling(host string) string {
 	host = trim(host)
 	address, err := netip.ParseAddr(strings.Trim(host, "[]"))
@@ -73,15 +72,9 @@ func hostSpelling(host string) string {
 		return host
 	case address.IsUnspecified():
 		return "*"
-	case address.Unmap().Is4():
-		return address.Unmap().String()
+	default:
+		return risk.HostText(address)
 	}
-
-	var groups []string
-	for group := range slices.Chunk(address.AsSlice(), 2) {
-		groups = append(groups, fmt.Sprintf("%x", binary.BigEndian.Uint16(group)))
-	}
-	return strings.TrimSuffix(strings.Join(groups, ":")+"%"+address.Zone(), "%")
 }
 
 // checkHost returns a warning for a host that never matches: the authorizer compares addresses as text.
