@@ -188,6 +188,12 @@ func (a access) impactOf(use Use) impact {
 			worst = found
 		}
 	}
+
+	// The topic of a transactional ID is a guess. Its loss alone proves nothing, and the topic has a use of its own.
+	takesID := func(acl ACL) bool { return acl.ResourceType == "TransactionalID" }
+	if use.TransactionalID != "" && !slices.ContainsFunc(worst.causes, takesID) {
+		return impact{}
+	}
 	return worst
 }
 

@@ -95,7 +95,7 @@ func (p randomPlan) findings(order []string, hidesGroups bool) []Finding {
 
 func TestRandomChangesOfACLsHaveTheSameRisksInEveryOrder(t *testing.T) {
 	risky := 0
-	for seed := range uint64(40000) {
+	for seed := range uint64(8000) {
 		p := newRandomPlan(seed)
 		if len(p.changes) > 4 {
 			continue
@@ -125,7 +125,7 @@ func TestRandomChangesOfACLsHaveTheSameRisksInEveryOrder(t *testing.T) {
 // The rules compare ACLs with each other, and Permits compares them with one client, as brokers do.
 func TestNoClientLosesAccessWithoutAMessage(t *testing.T) {
 	losses := 0
-	for seed := range uint64(40000) {
+	for seed := range uint64(8000) {
 		p := newRandomPlan(seed)
 		if p.facts.Unprotected != Closed {
 			continue

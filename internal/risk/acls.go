@@ -150,11 +150,8 @@ func (f ACLFacts) LastAdmin(change ACLChange, changes *ACLChanges) []Finding {
 	deniesAlter := func(acl ACL) bool {
 		return acl.Permission == deny && acl.decides("Alter") && acl.scope().covers(clusterScope)
 	}
-	changed := change.Removed
-	if deniesAlter(change.Added) && !f.has(change.Added) {
-		changed = change.Added
-	}
-	if !changed.letsChangeACLs() && (!deniesAlter(changed) || changed == change.Removed) {
+	addsDeny := deniesAlter(change.Added) && !f.has(change.Added)
+	if !addsDeny && !change.Removed.letsChangeACLs() {
 		return nil
 	}
 
@@ -169,11 +166,14 @@ func (f ACLFacts) LastAdmin(change ACLChange, changes *ACLChanges) []Finding {
 	allDenies := slices.Concat(present, changes.denies)
 	remains := func(acl ACL) bool {
 		successor, leaves := changes.Leaving[acl]
-		return !leaves && works(acl, allDenies) || works(successor, allDenies)
+		return works(acl, allDenies) && (!leaves || works(successor, allDenies))
 	}
 	opens := f.Unprotected == Open && len(present) == 1 && change.Added == ACL{}
 
-	isCause := slices.ContainsFunc(admins, func(acl ACL) bool { return acl == changed || !works(acl, []ACL{changed}) })
+	changed, isCause := change.Removed, slices.Contains(admins, change.Removed)
+	if addsDeny && slices.ContainsFunc(admins, func(acl ACL) bool { return !works(acl, []ACL{change.Added}) }) {
+		changed, isCause = change.Added, true
+	}
 	isOwn := slices.ContainsFunc(admins, f.mayBeGuarded) // then the rules above report the loss
 	if !isCause || opens || isOwn || slices.ContainsFunc(admins, remains) {
 		return nil
@@ -263,14 +263,17 @@ func (f ACLFacts) isUnused(s scope) bool {
 	})
 }
 
-// ACLsNotRead returns the findings for a change of an ACL if the present ones could not be listed.
-func ACLsNotRead(change ACLChange, reason string) []Finding {
-	acl := cmp.Or(change.Added, change.Removed)
-	object := "acl/" + acl.scope().object()
+// LockoutsNotRead takes the place of Lockouts if the present ACLs could not be listed.
+func LockoutsNotRead(change ACLChange, reason string) []Finding {
+	object := "acl/" + cmp.Or(change.Added, change.Removed).scope().object()
+	return []Finding{NotChecked(Lockout, object, "whether a change of ACLs locks out Terraform or other users", reason)}
+}
 
-	findings := []Finding{NotChecked(Lockout, object, "whether a change of ACLs locks out Terraform or other users", reason)}
-	if (change.Removed.Permission == allow || change.Added.Permission == deny) && acl.ResourceType != "Cluster" {
-		findings = append(findings, NotChecked(Outage, object, "whether a change of ACLs stops applications", reason).Quietly())
+// OutagesNotRead is the same for Outages. It is quiet, because the finding of LockoutsNotRead has the reason.
+func OutagesNotRead(change ACLChange, reason string) []Finding {
+	acl := cmp.Or(change.Added, change.Removed)
+	if change.Removed.Permission != allow && change.Added.Permission != deny || acl.ResourceType == "Cluster" {
+		return nil
 	}
-	return findings
+	return []Finding{NotChecked(Outage, "acl/"+acl.scope().object(), "whether a change of ACLs stops applications", reason).Quietly()}
 }

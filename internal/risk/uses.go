@@ -183,9 +183,7 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 		}
 	}
 
-	// The topic of a transactional ID is a guess. That alone loses nothing, because the topic has a use of its own.
-	takesID := func(acl ACL) bool { return acl.ResourceType == "TransactionalID" }
-	if len(got.causes) == 0 || use.TransactionalID != "" && !slices.ContainsFunc(got.causes, takesID) {
+	if len(got.causes) == 0 {
 		return Finding{}, false
 	}
 
@@ -361,9 +359,12 @@ func UsedCredential(user, mechanism string, change CredentialChange, uses []Use)
 	}
 
 	use := uses[max(0, slices.IndexFunc(uses, func(u Use) bool { return u.NotRead == "" }))]
-	seen := cmp.Or(use.Seen, "The provider did not check whether the topic is in use: "+use.NotRead)
+	seen := fmt.Sprintf("The user has ACLs on topic %q. %s", use.Topic, use.sign())
+	if use.Topic == "" {
+		seen = "The provider did not check whether the user has ACLs on a topic in use: " + use.NotRead
+	}
 	return []Finding{Note("Change of a credential may stop a running application", fmt.Sprintf(
-		"This plan %s the %s credential of %q, and the user has ACLs on topic %q. %s "+
+		"This plan %s the %s credential of %q. %s "+
 			"Clients with the present password keep their connections, and fail at their next login. %s",
-		does, mechanism, user, use.Topic, seen, remedy))}
+		does, mechanism, user, seen, remedy))}
 }

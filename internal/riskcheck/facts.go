@@ -18,6 +18,13 @@ type Facts struct {
 	changes plannedChanges
 	limits  plannedLimits
 
+	aclChanges       plannedACLs
+	acls             lazy.Cell[listedACLs]
+	aclDefault       lazy.Cell[risk.ACLFacts]
+	groupUses        lazy.Cell[[]risk.Use]
+	allTopicNames    lazy.Cell[topicNames]
+	transactionalIDs lazy.Cell[transactionalIDs]
+
 	self         lazy.Cell[risk.Self]
 	BrokerLayers lazy.Map[int32, BrokerLayers]
 	offsetReader lazy.Cell[*kafkaapi.OffsetReader]
@@ -34,6 +41,8 @@ type Settings struct {
 	Offline string
 	// Protected is the provider's protected_principals. It has an empty one if a part is unknown.
 	Protected []string
+	// Policy has the provider's fail_on_risks and accept_risks.
+	Policy risk.Policy
 	// IsDiscarded reports whether Terraform has discarded a request to plan a resource, and repeats it.
 	IsDiscarded func(request string) bool
 }

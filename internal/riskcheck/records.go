@@ -86,6 +86,3 @@ func (f *Facts) PartitionSizes(ctx context.Context) (map[string]map[int32]int64,
 	})
 	return found.sizes, found.err
 }
-
-// NotRead is notRead for the readers of ACLs in package runstate.
-func NotRead(err error) string { return notRead(err) }

@@ -11,5 +11,4 @@
 //	handover.go  the one rule for an object that one resource destroys and another declares
 //	balance.go   the topics that kafka_cluster_balance and other resources of one configuration both move
 //	risks.go     the checks of package riskcheck, and their findings as warnings and errors
-//	acls.go      the ACLs of the cluster and their planned changes; uses.go: the applications that run on their resources
 package runstate

@@ -8,7 +8,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
@@ -30,11 +29,6 @@ type Plan struct {
 	BrokerValidation lazy.Cell[BrokerValidation]
 
 	facts lazy.Cell[*riskcheck.Facts]
-
-	acls             lazy.Cell[*PlannedACLs]
-	reads            lazy.Cell[[]risk.Use]
-	topicNames       lazy.Cell[topicNames]
-	transactionalIDs lazy.Cell[transactionalIDs]
 }
 
 // BrokerValidation is the result of a probe with validate_only.

@@ -35,6 +35,7 @@ func (r *Run) newFacts() *riskcheck.Facts {
 	return riskcheck.NewFacts(r.Kafka, riskcheck.Settings{
 		Offline:     r.Offline,
 		Protected:   r.ProtectedPrincipals,
+		Policy:      r.Risks,
 		IsDiscarded: func(request string) bool { return r.Command.isDiscarded(Owner{Token: request}) },
 	})
 }

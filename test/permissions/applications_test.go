@@ -5,6 +5,7 @@ package permissions_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -31,12 +32,20 @@ func (h harness) becomePlanUser() {
 			continue
 		}
 		for _, operation := range operations.FindAllStringSubmatch(block[2], -1) {
-			acl := h.applied("kafka_acl", allowing(h.user, operation[1], block[3], block[4]))
-			h.t.Cleanup(func() { // other tests need topics without an ACL
-				h.admin.Context = context.Background()
-				h.admin.Destroy(acl)
-			})
+			h.appliedForNow(allowing(h.user, operation[1], block[3], block[4]))
 		}
+	}
+}
+
+// appliedForNow creates ACLs until the end of the test, because other tests need topics without an ACL.
+func (h harness) appliedForNow(acls ...values) {
+	h.t.Helper()
+	for _, config := range acls {
+		acl := h.applied("kafka_acl", config)
+		h.t.Cleanup(func() {
+			h.admin.Context = context.Background()
+			h.admin.Destroy(acl)
+		})
 	}
 }
 
@@ -56,6 +65,11 @@ func newApplication(t *testing.T) application {
 	a := application{harness: newHarness(t), name: testbed.UniqueName(t)}
 	a.topic = a.Cluster.UniqueTopic(t, 1, 1)
 	a.credential = a.applied("kafka_user_scram_credential", credentialOf(a.name))
+
+	// Nearly every cluster has such users.
+	a.appliedForNow(allowing(a.name+"-admin", "All", "Topic", "*"), allowing(a.name+"-admin", "All", "Group", "*"),
+		allowing(a.name+"-admin", "All", "TransactionalID", "*"), allowing(a.name+"-mirror", "Read", "Topic", "*"),
+		allowing(a.name+"-mirror", "Write", "Topic", "*"), allowing(a.name+"-mirror", "Read", "Group", "*"))
 	return a
 }
 
@@ -65,16 +79,17 @@ func (a application) allow(operation, resourceType, name string) *acctest.Resour
 }
 
 // startConsumer returns a member of the application's group that has its partition and never commits.
-func (a application) startConsumer(t *testing.T) *kgo.Client {
+func (a application) startConsumer(t *testing.T, options ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	assigned := make(chan struct{}, 1)
-	consumer := clientOf(t, a.name, kgo.ConsumerGroup(a.name), kgo.ConsumeTopics(a.topic), kgo.DisableAutoCommit(),
+	options = append(options, kgo.ConsumerGroup(a.name), kgo.ConsumeTopics(a.topic), kgo.DisableAutoCommit(),
 		kgo.FetchMaxWait(200*time.Millisecond), kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) {
 			select {
 			case assigned <- struct{}{}:
 			default:
 			}
 		}))
+	consumer := clientOf(t, a.name, options...)
 
 	select {
 	case <-assigned:
@@ -99,7 +114,7 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 	a.Provider["fail_on_risks"] = []string{"outage"}
 	denial := allowing(a.name, "All", "Topic", a.topic).With("acl_permission_type", "Deny")
 	a.Plan(a.Resource("kafka_acl"), denial).Diagnostics.One(t).Expect(t, "adds an ACL that denies", id)
-	a.Plan(onTopic, nil).Diagnostics.One(t).Expect(t, "will lose access", id)
+	a.Plan(onTopic, nil).Diagnostics.One(t).Expect(t, "will lose access", a.name+`-admin", "User:`+a.name+"-mirror", id)
 
 	a.Requests.Reset()
 	a.Plan(a.Resource("kafka_acl"), allowing("other", "Read", "Topic", a.topic)).Diagnostics.None(t)
@@ -174,6 +189,58 @@ func TestACLsOfARunningProducer(t *testing.T) {
 
 	a.admin.Apply(onIDs, narrowed)
 	a.expectError(kerr.TransactionalIDAuthorizationFailed, transact)
+}
+
+// streamsAssignor makes a group look like a Kafka Streams application with the classic protocol.
+type streamsAssignor struct{ kgo.GroupBalancer }
+
+func (streamsAssignor) ProtocolName() string { return "stream" }
+
+func TestACLsOfAQuietChangelog(t *testing.T) {
+	a := newApplication(t)
+	changelog := a.name + "-counts-changelog"
+	a.Cluster.CreateTopic(t, changelog, 1, 1, nil)
+	a.allow("Read", "Topic", a.topic)
+	a.allow("Read", "Group", a.name)
+	internal := []*acctest.Resource{a.allow("Read", "Topic", changelog), a.allow("Write", "Topic", changelog)}
+	a.Provider["fail_on_risks"] = []string{"outage"}
+	consumer := a.startConsumer(t, kgo.Balancers(streamsAssignor{kgo.RangeBalancer()}))
+
+	a.grant("DESCRIBE on Cluster", "DESCRIBE_CONFIGS on Cluster", onTopic("DESCRIBE", changelog))
+	a.Plan(internal[1], nil).Diagnostics.OneWarning(t).Expect(t, "did not check whether a Kafka Streams", `DESCRIBE on Group "*"`)
+
+	a.becomePlanUser()
+	for _, acl := range internal {
+		a.Plan(acl, nil).Diagnostics.One(t).Expect(t, "Kafka Streams application", "Risk: outage:"+changelog)
+	}
+
+	consumer.Close()
+	for _, acl := range internal {
+		a.Plan(acl, nil).Diagnostics.None(t)
+	}
+}
+
+func TestOneFailedPlanNamesEveryOutageOfAnACL(t *testing.T) {
+	a := newApplication(t)
+	prefix := a.applied("kafka_acl", allowing(a.name, "Write", "Topic", a.name).With("resource_pattern_type_filter", "Prefixed"))
+	for i := range 13 {
+		topic := fmt.Sprint(a.name, ".", i)
+		a.Cluster.CreateTopic(t, topic, 1, 1, nil)
+		a.Cluster.ProduceAged(t, topic, 0, 1, 0)
+	}
+	a.admin.Provider["fail_on_risks"] = []string{"outage"}
+
+	said := a.admin.Plan(prefix, nil).Diagnostics
+	var ids []string
+	for _, line := range regexp.MustCompile(`(?m)^Risk: (\S+)`).FindAllStringSubmatch(said.String(), -1) {
+		ids = append(ids, line[1])
+	}
+	if len(said.Errors()) != 10 || len(ids) != 13 {
+		t.Fatalf("Want 10 errors with 13 IDs:\n%s", said)
+	}
+
+	a.admin.Provider["accept_risks"] = ids
+	a.admin.Plan(prefix, nil).Diagnostics.NoErrors(t)
 }
 
 func TestProtectedPrincipal(t *testing.T) {

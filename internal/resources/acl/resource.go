@@ -4,8 +4,6 @@
 //
 //	resource.go         the schema, the plan, and the requests
 //	rules.go            which ACLs Kafka rejects, and which have no effect
-//	risks.go            checks a change for lockouts and outages
-//	lockout.go          the facts about resources without ACLs
 //	datasource_acls.go  the data source kafka_acls
 //	list.go             the list resource
 package acl
@@ -28,6 +26,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -165,7 +164,7 @@ func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequ
 func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) {
 	_, plan, state, ok := r.Planned(ctx, req, resp)
 	if req.Plan.Raw.IsNull() && !resp.Diagnostics.HasError() {
-		resp.Diagnostics.Append(checkRisks(ctx, r.Run, state.acl(), kafkaapi.ACL{})...)
+		resp.Diagnostics.Append(r.checkRisks(ctx, state.acl(), kafkaapi.ACL{})...)
 	}
 	if !ok {
 		return
@@ -187,8 +186,16 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 
 	if !resp.Diagnostics.HasError() {
-		resp.Diagnostics.Append(checkRisks(ctx, r.Run, state.acl(), plan.acl())...)
+		resp.Diagnostics.Append(r.checkRisks(ctx, state.acl(), plan.acl())...)
 	}
+}
+
+// checkRisks reports the risks of a change from one ACL to another. Each may be the zero value.
+func (r *Resource) checkRisks(ctx context.Context, before, after kafkaapi.ACL) diag.Diagnostics {
+	if before == after {
+		return nil
+	}
+	return r.Run.CheckRisks(ctx, &riskcheck.ACL{Before: before, After: after, IsInState: r.Run.Managed(key(after)).IsInState()})
 }
 
 // kind has the requests for ACLs.

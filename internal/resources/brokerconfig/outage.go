@@ -66,7 +66,7 @@ func (r rules) outage(ctx context.Context, planned configs.Planned, brokers desc
 	var changes []risk.ConfigChange
 	for _, broker := range cluster.Brokers {
 		if change, isConcerned := defaults[broker.ID]; isConcerned {
-			change.Replication, change.Self, change.Address = replication, r.Run.Self(ctx), broker.Address
+			change.Replication, change.Self, change.Address = replication, r.Run.Facts().Self(ctx), broker.Address
 			changes = append(changes, change)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // judge returns the findings for an entity that gets the declared quotas. It watches the traffic only if a user with
 // a lower rate is the only writer of a topic that is in use.
 func (r *Resource) judge(ctx context.Context, all allQuotas, e kafkaapi.QuotaEntity, declared kafkaapi.Quotas) []risk.Finding {
-	change := effectOf(all, e, declared, r.Run.Self(ctx))
+	change := effectOf(all, e, declared, r.Run.Facts().Self(ctx))
 
 	var topics map[string][]string
 	if change.Lowers(risk.ProducerRate) && e.User != "" && e.ClientID == "" {
@@ -22,7 +22,7 @@ func (r *Resource) judge(ctx context.Context, all allQuotas, e kafkaapi.QuotaEnt
 	}
 
 	var traffic risk.Traffic
-	writes := r.Run.Writes(ctx, slices.Concat(slices.Collect(maps.Values(topics))...)...)
+	writes := r.Run.Facts().Writes(ctx, slices.Concat(slices.Collect(maps.Values(topics))...)...)
 	if slices.ContainsFunc(slices.Collect(maps.Values(writes)), risk.Writes.MaybeRecent) {
 		traffic = r.Run.Facts().Traffic(ctx)
 	}

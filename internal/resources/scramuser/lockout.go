@@ -63,7 +63,7 @@ func (r *Resource) checkOther(ctx context.Context, config, plan, state model) []
 	case change == risk.DeletesCredential && r.Run.Managed(former).IsOwned():
 		return nil // another resource takes it over
 	default:
-		return risk.UsedCredential(former.User, string(former.Mechanism), change, r.Run.TopicsInUse(ctx, principal))
+		return risk.UsedCredential(former.User, string(former.Mechanism), change, r.Run.Facts().TopicsInUse(ctx, principal))
 	}
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package runstate
+package riskcheck
 
 import (
 	"cmp"
@@ -16,32 +16,39 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// Uses returns the signs of running applications on the resources of an ACL that the plan changes.
-func (r *Run) Uses(ctx context.Context, t risk.Threat) []risk.Use {
+// Uses returns the signs of running applications on the resources of an ACL that the plan changes. Groups and records
+// that cannot be read give a use with NotRead. Transactional IDs and the writes of Streams applications give a doubtful
+// one instead, so that a plan passes without the ACLs for them.
+func (f *Facts) Uses(ctx context.Context, t risk.Threat) []risk.Use {
 	switch {
 	case t.ResourceType == "TransactionalID":
-		return r.transactionalWriters(ctx, t)
+		return f.transactionalWriters(ctx, t)
 	case t.ResourceType == "Cluster":
-		return r.idempotentWriters(ctx, t)
+		return f.idempotentWriters(ctx, t)
 	case !t.Writes:
-		return r.readers(ctx, t)
+		return f.readers(ctx, t)
 	case t.Reads:
-		return append(r.readers(ctx, t), r.writers(ctx, t.ACL)...)
+		return append(f.readers(ctx, t), f.writers(ctx, t.ACL)...)
 	default:
-		return append(r.streamsWriters(ctx, t), r.writers(ctx, t.ACL)...)
+		return append(f.streamsWriters(ctx, t), f.writers(ctx, t.ACL)...)
 	}
 }
 
 // TopicsInUse returns the signs of running applications on the topics for which a principal has an Allow of its own.
-func (r *Run) TopicsInUse(ctx context.Context, principal string) []risk.Use {
-	acls := slices.DeleteFunc(r.ACLs(ctx).Authorizer.Allows(principal, "Topic", "Describe"),
+func (f *Facts) TopicsInUse(ctx context.Context, principal string) []risk.Use {
+	facts, reason, _ := f.ACLs(ctx)
+	if reason != "" {
+		return []risk.Use{{NotRead: reason}}
+	}
+
+	acls := slices.DeleteFunc(facts.Allows(principal, "Topic", "Describe"),
 		func(acl risk.ACL) bool { return acl.Principal != principal })
 	if len(acls) == 0 {
 		return nil
 	}
 
 	var uses []risk.Use
-	for _, use := range r.reads(ctx) {
+	for _, use := range f.reads(ctx) {
 		if use.Topic != "" && slices.ContainsFunc(acls, func(acl risk.ACL) bool { return acl.Covers(use.Topic) }) {
 			uses = append(uses, use)
 		}
@@ -50,17 +57,17 @@ func (r *Run) TopicsInUse(ctx context.Context, principal string) []risk.Use {
 		return uses
 	}
 
-	uses = r.writers(ctx, acls...)
-	if _, reason := r.Groups(ctx); reason != "" {
+	uses = f.writers(ctx, acls...)
+	if _, reason := f.Groups(ctx); reason != "" {
 		uses = append(uses, risk.Use{Topic: acls[0].ResourceName, NotRead: reason})
 	}
 	return uses
 }
 
 // readers returns the groups that a threat to a topic or to a group concerns.
-func (r *Run) readers(ctx context.Context, t risk.Threat) []risk.Use {
+func (f *Facts) readers(ctx context.Context, t risk.Threat) []risk.Use {
 	var uses []risk.Use
-	for _, use := range r.reads(ctx) {
+	for _, use := range f.reads(ctx) {
 		switch {
 		case t.ResourceType == "Group":
 			if t.Covers(use.Group) {
@@ -74,33 +81,33 @@ func (r *Run) readers(ctx context.Context, t risk.Threat) []risk.Use {
 		}
 	}
 
-	if _, reason := r.Groups(ctx); reason != "" {
-		uses = append(uses, r.ACLs(ctx).Authorizer.PossibleReads(t, reason)...)
+	if _, reason := f.Groups(ctx); reason != "" {
+		uses = append(uses, f.listedACLs(ctx).authorizer.PossibleReads(t, reason)...)
 	}
 	return uses
 }
 
 // reads returns a use for each topic of each group with members.
-func (r *Run) reads(ctx context.Context) []risk.Use {
-	return r.Plan().reads.Value(func() []risk.Use {
-		groups, _ := r.Groups(ctx)
+func (f *Facts) reads(ctx context.Context) []risk.Use {
+	return f.groupUses.Value(func() []risk.Use {
+		groups, _ := f.Groups(ctx)
 
 		var uses []risk.Use
 		for _, group := range groups {
 			uses = append(uses, readsOf(group)...)
 		}
-		return append(uses, r.internalTopics(ctx, groups)...)
+		return append(uses, f.internalTopics(ctx, groups)...)
 	})
 }
 
 // internalTopics returns a use for each changelog and repartition topic of the running Streams applications. Their
 // groups do not show a changelog among the topics that they read, and it may be quiet for hours.
-func (r *Run) internalTopics(ctx context.Context, groups []*kafkaapi.ConsumerGroup) []risk.Use {
+func (f *Facts) internalTopics(ctx context.Context, groups []*kafkaapi.ConsumerGroup) []risk.Use {
 	var uses []risk.Use
 	for _, group := range groups {
 		topics := group.StreamsTopics
 		if group.Members != 0 && (group.ReadsUnknown || group.Streams && group.ProtocolType != "streams") {
-			topics = slices.DeleteFunc(slices.Clone(r.topicNames(ctx).names), func(topic string) bool {
+			topics = slices.DeleteFunc(slices.Clone(f.topicNames(ctx).names), func(topic string) bool {
 				return !strings.HasPrefix(topic, group.Name+"-") || !looksInternal(topic)
 			})
 		}
@@ -116,21 +123,21 @@ func (r *Run) internalTopics(ctx context.Context, groups []*kafkaapi.ConsumerGro
 }
 
 // streamsWriters returns the Streams applications that write internal topics of a threat.
-func (r *Run) streamsWriters(ctx context.Context, t risk.Threat) []risk.Use {
-	topics, _ := r.topicsOf(ctx, []risk.ACL{t.ACL})
+func (f *Facts) streamsWriters(ctx context.Context, t risk.Threat) []risk.Use {
+	topics, _ := f.topicsOf(ctx, []risk.ACL{t.ACL})
 	topics = slices.DeleteFunc(topics, func(topic string) bool { return !looksInternal(topic) })
 	if len(topics) == 0 {
 		return nil
 	}
 
 	var uses []risk.Use
-	for _, use := range r.reads(ctx) {
+	for _, use := range f.reads(ctx) {
 		if use.IsInternal && t.Covers(use.Topic) {
 			uses = append(uses, use)
 		}
 	}
 
-	if _, reason := r.Groups(ctx); reason != "" {
+	if _, reason := f.Groups(ctx); reason != "" {
 		uses = append(uses, risk.Use{Topic: topics[0], IsDoubtful: true,
 			Seen: fmt.Sprintf("The provider did not check whether a Kafka Streams application writes topic %q: %s", topics[0], reason)})
 	}
@@ -145,8 +152,8 @@ func looksInternal(topic string) bool {
 
 // idempotentWriters returns the topics in use that the principal of a threat may write. Brokers that need
 // IdempotentWrite do not show whether a producer is idempotent.
-func (r *Run) idempotentWriters(ctx context.Context, t risk.Threat) []risk.Use {
-	uses := r.writers(ctx, r.ACLs(ctx).Authorizer.Allows(t.Principal, "Topic", "Write")...)
+func (f *Facts) idempotentWriters(ctx context.Context, t risk.Threat) []risk.Use {
+	uses := f.writers(ctx, f.listedACLs(ctx).authorizer.Allows(t.Principal, "Topic", "Write")...)
 	for i := range uses {
 		uses[i].IsIdempotent, uses[i].IsDoubtful = true, true
 		if uses[i].Seen != "" {
@@ -188,9 +195,9 @@ func readsOf(group *kafkaapi.ConsumerGroup) []risk.Use {
 }
 
 // writers returns the topics of ACLs that got recent records, or may have.
-func (r *Run) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
-	topics, reason := r.topicsOf(ctx, acls)
-	writes := r.Writes(ctx, topics...)
+func (f *Facts) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
+	topics, reason := f.topicsOf(ctx, acls)
+	writes := f.Writes(ctx, topics...)
 
 	var uses []risk.Use
 	for _, topic := range topics {
@@ -217,7 +224,7 @@ func (r *Run) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
 
 // topicsOf returns the topics that ACLs apply to. Brokers list only topics that the principal may describe. So a
 // prefix counts as a topic itself, and reading it fails if such topics are hidden.
-func (r *Run) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string, reason string) {
+func (f *Facts) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string, reason string) {
 	for _, acl := range acls {
 		switch {
 		case acl.IsPattern() && acl.ResourceName == "*":
@@ -229,7 +236,7 @@ func (r *Run) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string, r
 			continue
 		}
 
-		all := r.topicNames(ctx)
+		all := f.topicNames(ctx)
 		reason = all.notRead
 		for _, name := range all.names {
 			if acl.Covers(name) && !slices.Contains(writtenByBrokers, name) {
@@ -250,23 +257,23 @@ type topicNames struct {
 	notRead string
 }
 
-func (r *Run) topicNames(ctx context.Context) topicNames {
-	return r.Plan().topicNames.Value(func() topicNames {
-		names, err := r.Kafka.TopicNames(ctx)
+func (f *Facts) topicNames(ctx context.Context) topicNames {
+	return f.allTopicNames.Value(func() topicNames {
+		names, err := f.kafka.TopicNames(ctx)
 		return topicNames{names, notRead(err)}
 	})
 }
 
 // transactionalWriters returns the transactional IDs in use that a threat concerns. Kafka shows the topics of an ID only
 // during a transaction. So that every plan says the same, an ID gets the active topics that its principal may write.
-func (r *Run) transactionalWriters(ctx context.Context, t risk.Threat) []risk.Use {
-	active, reason := r.transactions(ctx, t.ACL)
+func (f *Facts) transactionalWriters(ctx context.Context, t risk.Threat) []risk.Use {
+	active, reason := f.transactions(ctx, t.ACL)
 	if len(active) == 0 && reason == "" {
 		return nil
 	}
 
-	authorizer := r.ACLs(ctx).Authorizer
-	topics := r.writers(ctx, authorizer.Allows(t.Principal, "Topic", "Write")...)
+	authorizer := f.listedACLs(ctx).authorizer
+	topics := f.writers(ctx, authorizer.Allows(t.Principal, "Topic", "Write")...)
 
 	var uses []risk.Use
 	for _, id := range active {
@@ -299,16 +306,16 @@ type transactionalIDs struct {
 }
 
 // transactions returns the transactional IDs of an ACL that had a transaction in the last hour, and why some may be missing.
-func (r *Run) transactions(ctx context.Context, acl risk.ACL) (active []string, reason string) {
-	listed := r.Plan().transactionalIDs.Value(func() transactionalIDs {
-		ids, err := r.Kafka.TransactionalIDs(ctx)
+func (f *Facts) transactions(ctx context.Context, acl risk.ACL) (active []string, reason string) {
+	listed := f.transactionalIDs.Value(func() transactionalIDs {
+		ids, err := f.kafka.TransactionalIDs(ctx)
 		return transactionalIDs{ids, err}
 	})
 
 	err := listed.err
 	for coordinator, ids := range listed.byCoordinator {
 		covered := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !acl.Covers(id) })
-		found, describeErr := r.Kafka.LastTransactions(ctx, coordinator, covered)
+		found, describeErr := f.kafka.LastTransactions(ctx, coordinator, covered)
 		err = cmp.Or(err, describeErr)
 
 		for _, t := range found {
@@ -322,7 +329,7 @@ func (r *Run) transactions(ctx context.Context, acl risk.ACL) (active []string, 
 		return active, notRead(err)
 	}
 
-	may, err := r.Kafka.MayDescribeTransactionalID(ctx, acl.ResourceName)
+	may, err := f.kafka.MayDescribeTransactionalID(ctx, acl.ResourceName)
 	if err == nil && !may {
 		return active, `brokers hide transactional IDs from the principal. It needs DESCRIBE on TransactionalID "*".`
 	}

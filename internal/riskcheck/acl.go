@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// ACL is the change of a resource from one ACL to another. Each may be the zero value.
+type ACL struct {
+	Before, After kafkaapi.ACL
+	// IsInState says that some resource has After in its state.
+	IsInState bool
+
+	// recorded is the change as the apply will make it.
+	recorded risk.ACLChange
+}
+
+// plannedACLs has the changes of ACLs that the resources of one plan have shown so far.
+type plannedACLs struct {
+	mu      sync.Mutex
+	changes *risk.ACLChanges
+}
+
+// lock returns the changes. The caller reads no fact until it unlocks them, so that resources share their requests.
+func (p *plannedACLs) lock() (changes *risk.ACLChanges, unlock func()) {
+	p.mu.Lock()
+	if p.changes == nil {
+		p.changes = risk.NewACLChanges()
+	}
+	return p.changes, p.mu.Unlock
+}
+
+func (a *ACL) record(f *Facts) {
+	changes, unlock := f.aclChanges.lock()
+	defer unlock()
+	a.recorded = changes.Record(risk.ACLChange{Removed: risk.ACL(a.Before), Added: risk.ACL(a.After)}, a.IsInState)
+}
+
+func aclLockouts(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
+	facts, reason, apply := f.ACLs(ctx)
+	switch {
+	case !apply:
+		return nil
+	case reason != "":
+		return risk.LockoutsNotRead(a.recorded, reason)
+	case facts.DependsOnDefault(a.recorded.Removed, a.recorded.Added):
+		facts = f.ACLsWithDefault(ctx)
+	}
+
+	changes, unlock := f.aclChanges.lock()
+	defer unlock()
+	return facts.Lockouts(a.recorded, changes)
+}
+
+func aclGaps(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
+	facts, reason, apply := f.ACLs(ctx)
+	if !apply || reason != "" { // aclLockouts reports the reason
+		return nil
+	}
+
+	changes, unlock := f.aclChanges.lock()
+	defer unlock()
+	return facts.Gaps(a.recorded, changes)
+}
+
+func aclOutages(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
+	facts, reason, apply := f.ACLs(ctx)
+	switch {
+	case !apply:
+		return nil
+	case reason != "":
+		return risk.OutagesNotRead(a.recorded, reason)
+	}
+
+	changes, unlock := f.aclChanges.lock()
+	threats := facts.Threats(a.recorded, changes)
+	unlock()
+
+	var findings []risk.Finding
+	for _, threat := range threats {
+		uses := f.Uses(ctx, threat)
+		withDefault := f.ACLsWithDefault(ctx)
+
+		changes, unlock := f.aclChanges.lock()
+		findings = append(findings, withDefault.Outages(threat, uses, changes)...)
+		unlock()
+	}
+
+	slices.SortStableFunc(findings, func(a, b risk.Finding) int { return cmp.Compare(a.Object, b.Object) })
+	findings = slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() })
+	return shorten(findings, f.settings.Policy)
+}
+
+// shorten returns the notes, and the first of the risks that fail the plan and of those that do not. An ACL on all
+// topics can have thousands.
+func shorten(findings []risk.Finding, policy risk.Policy) []risk.Finding {
+	var failing, passing, notes []risk.Finding
+	for _, finding := range findings {
+		switch {
+		case finding.IsNote():
+			notes = append(notes, finding)
+		case policy.Fails(finding):
+			failing = append(failing, finding)
+		default:
+			passing = append(passing, finding)
+		}
+	}
+	return slices.Concat(firstRisks(failing), firstRisks(passing), notes)
+}
+
+// firstRisks returns up to ten findings. The last has the IDs of all others, so that one edit of accept_risks is enough.
+func firstRisks(findings []risk.Finding) []risk.Finding {
+	const shown = 10
+	if len(findings) <= shown {
+		return findings
+	}
+
+	var ids strings.Builder
+	for _, finding := range findings[shown:] {
+		ids.WriteString("\nRisk: " + finding.ID())
+	}
+	findings[shown-1].Detail += fmt.Sprintf("\n\nThis change also has a risk for %s. To accept those, add their IDs as well:\n%s",
+		display.Count(len(findings)-shown, "more topic"), &ids)
+	return findings[:shown]
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// listedACLs has the ACLs of the cluster, or why they could not be listed.
+type listedACLs struct {
+	authorizer risk.Authorizer
+	err        error
+}
+
+// ACLs returns the ACLs of the cluster, without the facts about resources that have none. It shares its request with
+// the refresh. reason says why they could not be listed, and apply is false if ACLs decide nothing in this cluster.
+func (f *Facts) ACLs(ctx context.Context) (facts risk.ACLFacts, reason string, apply bool) {
+	listed := f.listedACLs(ctx)
+	if errors.Is(listed.err, kafkaapi.ErrNoAuthorizer) || errors.Is(listed.err, kafkaapi.ErrUnsupported) {
+		return risk.ACLFacts{}, "", false
+	}
+	return risk.ACLFacts{Authorizer: listed.authorizer}, notRead(listed.err), true
+}
+
+func (f *Facts) listedACLs(ctx context.Context) listedACLs {
+	return f.acls.Value(func() listedACLs {
+		listed, err := f.kafka.AllACLs(ctx)
+		if err != nil {
+			return listedACLs{err: err}
+		}
+
+		acls := make([]risk.ACL, 0, len(listed))
+		for _, acl := range listed {
+			acls = append(acls, risk.ACL(acl))
+		}
+
+		authorizer := risk.NewAuthorizer(acls, f.Self(ctx))
+		authorizer.Dialect = risk.Dialect(f.kafka.ACLDialect())
+		return listedACLs{authorizer: authorizer}
+	})
+}
+
+// ACLsWithDefault is ACLs with the facts about resources that have none. Call it after ACLs has succeeded.
+func (f *Facts) ACLsWithDefault(ctx context.Context) risk.ACLFacts {
+	return f.aclDefault.Value(func() risk.ACLFacts {
+		authorizer := f.listedACLs(ctx).authorizer
+		unprotected, err := readUnprotected(ctx, f.kafka, authorizer)
+		if err != nil {
+			return risk.ACLFacts{Authorizer: authorizer, Unprotected: risk.Unreadable, Reason: notRead(err)}
+		}
+
+		facts := risk.ACLFacts{Authorizer: authorizer, Unprotected: unprotected}
+		if unprotected != risk.Closed {
+			facts.Existing = f.resourceNames(ctx)
+		}
+		return facts
+	})
+}
+
+// resourceNames leaves out a type that it cannot list. The rules then assume that each such resource is in use.
+func (f *Facts) resourceNames(ctx context.Context) map[string][]string {
+	existing := map[string][]string{}
+	if topics := f.topicNames(ctx); topics.notRead == "" {
+		existing["Topic"] = topics.names
+	}
+
+	if groups, reason := f.Groups(ctx); reason == "" {
+		existing["Group"] = make([]string, len(groups))
+		for i, group := range groups {
+			existing["Group"][i] = group.Name
+		}
+	}
+	return existing
+}
+
+const (
+	allowEveryone = "allow.everyone.if.no.acl.found"
+	superUsers    = "super.users"
+)
+
+// readUnprotected finds out allow.everyone.if.no.acl.found. Brokers list it if it is set, but hide its value. For all
+// but super users, the response about a topic without ACLs shows the value.
+func readUnprotected(ctx context.Context, kafka *kafkaapi.Client, authorizer risk.Authorizer) (risk.Unprotected, error) {
+	cluster, err := kafka.Cluster(ctx)
+	if err != nil || len(cluster.Brokers) == 0 {
+		return risk.Unreadable, cmp.Or(err, kafkaapi.ErrBrokerUnavailable)
+	}
+
+	options := kafkaapi.DescribeConfigsOptions{Keys: []string{allowEveryone, superUsers}}
+	broker := kafka.DescribeConfigs(ctx, []kafkaapi.Entity{kafkaapi.BrokerEntity(cluster.Brokers[0].ID)}, options)[0]
+	setting, isSet := kafkaapi.FindConfig(broker.Configs, allowEveryone)
+	switch {
+	case configset.IsTrue(setting.Value):
+		return risk.Open, nil
+	case broker.Err == nil && (!isSet || setting.Value != ""):
+		return risk.Closed, nil
+	case authorizer.ProtectsTopic(kafkaapi.UnprotectedTopic):
+		return risk.MaybeOpen, broker.Err
+	}
+
+	_, hasSuperUsers := kafkaapi.FindConfig(broker.Configs, superUsers)
+	isOrdinaryUser := broker.Err == nil && !hasSuperUsers
+
+	switch probed := kafka.DescribeTopics(ctx, []string{kafkaapi.UnprotectedTopic})[0].Err; {
+	case errors.Is(probed, kafkaapi.ErrNotAuthorized):
+		return risk.Closed, nil
+	case errors.Is(probed, kafkaapi.ErrUnknownTopic) && isOrdinaryUser:
+		return risk.Open, nil
+	default:
+		return risk.MaybeOpen, broker.Err
+	}
+}
