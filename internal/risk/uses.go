@@ -225,8 +225,8 @@ func (i impact) describeLoss(may string) string {
 	for _, principal := range i.administrators {
 		names = append(names, describePrincipal(principal))
 	}
-	return fmt.Sprintf("The clients fail unless they are super users, or log in as a principal that %s now only through "+
-		"an ACL on all topics or groups: %s.", may, display.Names(names))
+	return fmt.Sprintf("The clients fail unless they are super users or log in as %s. "+
+		"That is unlikely, because that access comes only from an ACL on all topics or groups.", display.Names(names))
 }
 
 // describeKeeper says why a loss is no proof. A later change of the plan may hit the keeper, so it speaks of the present.

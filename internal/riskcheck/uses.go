@@ -90,34 +90,37 @@ func (f *Facts) readers(ctx context.Context, t risk.Threat) []risk.Use {
 // reads returns a use for each topic of each group with members.
 func (f *Facts) reads(ctx context.Context) []risk.Use {
 	return f.groupUses.Value(func() []risk.Use {
-		groups, _ := f.Groups(ctx)
+		groups, reason := f.Groups(ctx)
 
 		var uses []risk.Use
 		for _, group := range groups {
 			uses = append(uses, readsOf(group)...)
+			if isHidden := group.Members < 0 && reason != ""; !isHidden {
+				uses = append(uses, f.internalTopics(ctx, group)...)
+			}
 		}
-		return append(uses, f.internalTopics(ctx, groups)...)
+		return uses
 	})
 }
 
-// internalTopics returns a use for each changelog and repartition topic of the running Streams applications. Their
-// groups do not show a changelog among the topics that they read, and it may be quiet for hours.
-func (f *Facts) internalTopics(ctx context.Context, groups []*kafkaapi.ConsumerGroup) []risk.Use {
-	var uses []risk.Use
-	for _, group := range groups {
-		topics := group.StreamsTopics
-		if group.Members != 0 && (group.ReadsUnknown || group.Streams && group.ProtocolType != "streams") {
-			topics = slices.DeleteFunc(slices.Clone(f.topicNames(ctx).names), func(topic string) bool {
-				return !strings.HasPrefix(topic, group.Name+"-") || !looksInternal(topic)
-			})
+// internalTopics returns a use for each changelog and repartition topic of a running Streams application. Its group
+// does not show a changelog among the topics that it reads, and that may be quiet for hours.
+func (f *Facts) internalTopics(ctx context.Context, group *kafkaapi.ConsumerGroup) []risk.Use {
+	topics := group.StreamsTopics
+	if group.Members != 0 && (group.ReadsUnknown || group.Streams && group.ProtocolType != "streams") {
+		for _, topic := range f.topicNames(ctx).names {
+			if strings.HasPrefix(topic, group.Name+"-") && looksInternal(topic) {
+				topics = append(slices.Clip(topics), topic)
+			}
 		}
+	}
 
-		for _, topic := range topics {
-			uses = append(uses, risk.Use{
-				Topic: topic, Group: group.Name, Hosts: group.Hosts, IsInternal: true,
-				Seen: fmt.Sprintf("The Kafka Streams application %q is running, and %q is one of its internal topics.", group.Name, topic),
-			})
-		}
+	var uses []risk.Use
+	for _, topic := range topics {
+		uses = append(uses, risk.Use{
+			Topic: topic, Group: group.Name, Hosts: group.Hosts, IsInternal: true,
+			Seen: fmt.Sprintf("The Kafka Streams application %q is running, and %q is one of its internal topics.", group.Name, topic),
+		})
 	}
 	return uses
 }

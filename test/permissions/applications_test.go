@@ -232,7 +232,7 @@ func TestOneFailedPlanNamesEveryOutageOfAnACL(t *testing.T) {
 
 	said := a.admin.Plan(prefix, nil).Diagnostics
 	var ids []string
-	for _, line := range regexp.MustCompile(`(?m)^Risk: (\S+)`).FindAllStringSubmatch(said.String(), -1) {
+	for _, line := range regexp.MustCompile(`Risk: (\S+)`).FindAllStringSubmatch(said.String(), -1) {
 		ids = append(ids, line[1])
 	}
 	if len(said.Errors()) != 10 || len(ids) != 13 {
