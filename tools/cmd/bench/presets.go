@@ -45,7 +45,7 @@ func full() []table {
 			row(100, []string{smallCluster, largeCluster}, planUnchanged, applyChanged),
 		}},
 		{name: "acls", format: inSteps, series: []series{
-			row(5000, []string{runningACLs}, planMoreACLs, planFewerACLs),
+			row(5000, []string{runningACLs}, planMoreACLs, planFewerACLs).thrice(),
 			row(5000, []string{crowdedACLs}, planFewerACLs),
 		}},
 		{name: "moves", format: inPairs, series: []series{
