@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs a command, prints its output as Markdown, and adds it to the summary of the job. The exit code is that of the
-# command. With -json, Terraform's errors and warnings are sorted into sections.
+# command. With -json, Terraform's errors and warnings are sorted into sections, and equal ones are folded.
 #
 # Usage: sh summary.sh TITLE COMMAND [ARGUMENT...]
 set -eu
@@ -19,10 +19,12 @@ code=0
 jq -nrR --arg title "$title" --argjson code "$code" --argjson json "$json" '
   # Names from the cluster can contain any character. Markdown shows indented lines as plain text. The spaces break up
   # code fences and the workflow commands of GitHub.
-  def as_text: (split("\n")[] // "")
-    | gsub("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]"; "\ufffd")
-    | gsub("``"; "` ` ") | gsub("##\\["; "## [") | sub("^(?<indent>\\s*)::"; "\(.indent): :")
-    | "    " + .;
+  def lines: (split("\n")[] // "") | gsub("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]"; "\ufffd");
+  def indented: gsub("``"; "` ` ") | gsub("##\\["; "## [") | sub("^(?<indent>\\s*)::"; "\(.indent): :") | "    " + .;
+  def as_text: lines | indented;
+
+  # Lines break only at spaces, so that an entry for accept_risks can be copied.
+  def wrapped: lines | if length > 96 then scan("\\S.{0,95}(?=\\s|$)|\\S+") else . end | indented;
 
   def section:
     if .detail | test("\nRisk: .*\\z") then
@@ -35,6 +37,11 @@ jq -nrR --arg title "$title" --argjson code "$code" --argjson json "$json" '
 
   def place: .address // (.range | select(.) | "\(.filename):\(.start.line)");
 
+  # Prints one title, and each of its details once, below all resources that have it.
+  def folded:
+    "", (.[0].summary + if length > 1 then " (\(length) times)" else "" end | wrapped),
+    (group_by(.detail) | map((map(place) | unique | join(", ")) + "\n" + .[0].detail) | join("\n\n") | wrapped);
+
   [inputs | (select($json) | fromjson? | objects) // {type: "text", "@message": .}] as $messages
   | [$messages[] | select(.type == "diagnostic").diagnostic | .detail //= "" | .section = section] as $diagnostics
   | "## \($title)\(if $code != 0 then " (exit code \($code))" else "" end)", "",
@@ -42,7 +49,11 @@ jq -nrR --arg title "$title" --argjson code "$code" --argjson json "$json" '
     (("Risks that stop the plan", "Errors", "Accepted risks", "Other risks", "Cost of moves", "Notes and warnings") as $name
       | $diagnostics | map(select(.section == $name)) | select(length > 0)
       | "", "### \($name) (\(length))",
-        (.[] | "", ([.summary, place, .detail] | join("\n") | as_text))),
+        (group_by(.summary)[] | folded)),
+    (select(any($diagnostics[]; .severity == "error"))
+      | [$messages[] | select(.type == "planned_change")["@message"]] | select(length > 0)
+      | "", "### Planned changes (\(length))", "",
+        ("The list lacks the resources with errors, and those that depend on them.", "", sort[] | as_text)),
     ""
 ' "$work/output" > "$work/report"
 

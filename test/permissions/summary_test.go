@@ -4,6 +4,7 @@ package permissions_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -75,8 +76,9 @@ func isNotes(heading string) bool { return strings.HasPrefix(heading, "Notes and
 
 func expectText(t *testing.T, section string, parts ...string) {
 	t.Helper()
+	unwrapped := strings.Join(strings.Fields(section), " ")
 	for _, part := range parts {
-		if !strings.Contains(section, part) {
+		if !strings.Contains(section, part) && !strings.Contains(unwrapped, part) {
 			t.Errorf("The summary lacks %q:\n%s", part, section)
 		}
 	}
@@ -131,6 +133,36 @@ func TestSummary_sortsDiagnosticsAndKeepsNamesAsText(t *testing.T) {
 	expectText(t, sections["Other risks (1)"], "Risk: key_order:b")
 	if log != summary {
 		t.Errorf("The log differs from the summary:\n%s", log)
+	}
+}
+
+func TestSummary_foldsWrapsAndListsTheChangesOfAStoppedPlan(t *testing.T) {
+	entry := `"outage:` + strings.Repeat("a", 120) + `@2027-01-31"`
+	long := strings.Repeat("word ::error::x ", 40) + entry
+	diagnostic := func(severity, summary, detail string, index int) string {
+		return fmt.Sprintf(`{"type": "diagnostic", "diagnostic": {"severity": %q, "summary": %q, "detail": %q, "address": "a.b[%d]"}}`+"\n",
+			severity, summary, detail, index)
+	}
+
+	passed := diagnostic("warning", "A note", "Another text.", 33) + `{"type": "planned_change", "@message": "a.c: Plan to delete"}` + "\n"
+	for i := range 33 {
+		passed += diagnostic("warning", "A note", "The same text.", i)
+	}
+	_, summary := summarize(t, passed, "-json")
+	notes := expectSections(t, summary, "Plan (exit code 3)", "Notes and warnings (34)")["Notes and warnings (34)"]
+	expectText(t, notes, "A note (34 times)", "a.b[0], ", "a.b[32]", "a.b[33]\nAnother text.")
+	if strings.Count(notes, "A note") != 1 || strings.Count(notes, "The same text.") != 1 {
+		t.Errorf("The notes are not folded:\n%s", notes)
+	}
+
+	_, summary = summarize(t, passed+diagnostic("error", "Stopped", long, 0), "-json")
+	sections := expectSections(t, summary, "Plan (exit code 3)", "Errors (1)", "Planned changes (1)")
+	expectText(t, sections["Planned changes (1)"], "a.c: Plan to delete")
+	expectText(t, sections["Errors (1)"], "\n"+entry+"\n")
+	for line := range strings.Lines(summary) {
+		if len(line) > 102 && !strings.Contains(line, entry) {
+			t.Errorf("A line has %d characters: %s", len(line), line)
+		}
 	}
 }
 
