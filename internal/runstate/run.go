@@ -5,6 +5,7 @@ package runstate
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -95,17 +96,29 @@ func (r *Run) Once(key string) bool {
 	return !known
 }
 
-// NotValidated returns the warning for an error of IsNotValidated. It is given once for each kind of object, first
-// is the first one.
-func (r *Run) NotValidated(kind string, first any, err error) diag.Diagnostics {
+// NotValidated returns the warning for an error of IsNotValidated. first is the object whose change the brokers did
+// not check. A missing permission is WarnReadOnly, and another reason is given once for each kind of object.
+func (r *Run) NotValidated(kind string, first fmt.Stringer, err error) diag.Diagnostics {
+	if denied, ok := errors.AsType[*kafkaapi.Error](err); ok {
+		return r.WarnReadOnly(first, denied.Permission, "")
+	}
 	if !r.Once("not validated: " + kind) {
 		return nil
 	}
+	return diag.Diagnostics{NotValidatedWarning(first, display.Sentence(err.Error())+" An invalid change fails in the apply.")}
+}
 
-	reason := display.Sentence(err.Error()) + " An invalid change fails in the apply. Set"
-	if rejected, ok := errors.AsType[*kafkaapi.Error](err); ok {
-		reason = "the principal of this provider needs " + rejected.Permission + " to validate and to apply. If this job only plans, set"
+// WarnReadOnly returns the one warning of a plan about all changes that its principal may not validate. That is the
+// normal state of a job that only plans, so it advises nothing. more has further sentences, or is empty.
+func (r *Run) WarnReadOnly(first fmt.Stringer, permission, more string) diag.Diagnostics {
+	if !r.Once("the principal may not validate") {
+		return nil
 	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic("Kafka did not validate this plan",
-		fmt.Sprintf("First seen at %s: %s plan_validation = \"off\" in the provider to hide this warning.", first, reason))}
+	return diag.Diagnostics{NotValidatedWarning(first, fmt.Sprintf("the principal lacks %s, which only the apply needs. "+
+		"An invalid change of this or another resource may fail there. %s", permission, more))}
+}
+
+// NotValidatedWarning returns the warning that brokers did not check a change, and maybe later ones.
+func NotValidatedWarning(first fmt.Stringer, reason string) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Kafka did not validate this plan", strings.TrimSpace(fmt.Sprintf("First seen at %s: %s", first, reason)))
 }

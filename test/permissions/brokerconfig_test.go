@@ -44,14 +44,13 @@ func TestBrokerConfigDescribeOnly(t *testing.T) {
 		if p.Action != acctest.Update {
 			h.t.Fatalf("The plan is a %s:\n%s", p.Action, p.Diagnostics)
 		}
-		p.Diagnostics.OneWarning(h.t).Expect(h.t, "Kafka did not validate this plan", "ALTER_CONFIGS on Cluster", "to validate and to apply")
+		p.Diagnostics.OneWarning(h.t).Expect(h.t, "Kafka did not validate this plan", "ALTER_CONFIGS on Cluster", "only the apply needs")
 		h.Empty(r, declare("7000"))
 		h.untouched()
 	})
 }
 
-// Topics and brokers need different permissions, so a plan that lacks both has one warning for
-// each.
+// Topics and brokers need different permissions, and a plan that lacks both has one warning.
 func TestDescribeOnlyOfTopicsAndBrokers(t *testing.T) {
 	h := newHarness(t)
 	h.grant("DESCRIBE_CONFIGS on Cluster")
@@ -68,7 +67,7 @@ func TestDescribeOnlyOfTopicsAndBrokers(t *testing.T) {
 		said[brokerConfig] = append(said[brokerConfig], w.Plan(r, of.declare("8000")).Diagnostics...)
 	}
 	said[topicConfig].OneWarning(t).Expect(t, "ALTER_CONFIGS on Topic")
-	said[brokerConfig].OneWarning(t).Expect(t, "ALTER_CONFIGS on Cluster")
+	said[brokerConfig].None(t)
 }
 
 // Without DESCRIBE_CONFIGS, refresh and import fail and name it, and the state does not change.

@@ -218,7 +218,7 @@ func TestAccPipeline(t *testing.T) {
 	t.Log("It moves a replica with a throttle, changes a config and replaces a topic.")
 	second := strings.NewReplacer("[1]", "[2]", "604800000", "1209600000", "NAME-empty", "NAME-renamed").Replace(firstCommit)
 	p.declare(second + "provider \"kafka\" {\n  reassignment = { throttle_bytes_per_second = 50000000 }\n}\n")
-	p.job("plan").Succeeds().SaysNot("did not validate", "missing permission", "did not check")
+	p.job("plan").Succeeds().Says("lacks ALTER on Cluster").SaysNot("ALTER_CONFIGS", "CREATE", "missing permission", "did not check")
 	p.job("apply").Succeeds().Says("1 added, 1 changed, 1 destroyed").SaysNot("permission")
 	p.job("plan", "-detailed-exitcode").Exits(cli.NoChanges).SaysNot("Warning: Kafka")
 

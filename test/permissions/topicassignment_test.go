@@ -52,7 +52,7 @@ func TestAssignmentWithoutAlterOnCluster(t *testing.T) {
 	wanted := withReplicas(topic, on(2), on(3))
 	p := h.Plan(r, wanted)
 	p.Diagnostics.NoErrors(t)
-	warning := p.Diagnostics.Warning(t, "The principal may not move replicas")
+	warning := p.Diagnostics.Warning(t, "Kafka did not validate this plan")
 	warning.Expect(t, topic, "ALTER on Cluster")
 	h.untouched()
 	h.keeps(r, func() {
@@ -78,7 +78,7 @@ func TestAssignmentOrderWithoutAlterOnCluster(t *testing.T) {
 	h.grant(onTopic("DESCRIBE", topic), "DESCRIBE on Cluster")
 	p := h.Plan(r, withReplicas(topic, on(2, 1)))
 	p.Diagnostics.NoErrors(t)
-	p.Diagnostics.Warning(t, "The principal may not move replicas").Expect(t, topic, "ALTER on Cluster")
+	p.Diagnostics.Warning(t, "Kafka did not validate this plan").Expect(t, topic, "ALTER on Cluster")
 	h.keeps(r, func() { h.ApplyPlan(p).One(t).Expect(t, "ALTER on Cluster", "Nothing was written") })
 	h.untouched()
 }
@@ -90,7 +90,7 @@ func TestAssignmentWithoutAlterOnTopic(t *testing.T) {
 	h.grant(onTopic("DESCRIBE", topic), "ALTER on Cluster")
 	p := h.Plan(r, withReplicas(topic, on(1), on(2)))
 	p.Diagnostics.NoErrors(t)
-	p.Diagnostics.Warning(t, "Kafka did not validate new partitions").Expect(t, topic, onTopic("ALTER", topic), "The apply needs it.")
+	p.Diagnostics.Warning(t, "Kafka did not validate this plan").Expect(t, topic, onTopic("ALTER", topic), "only the apply needs")
 	h.keeps(r, func() {
 		h.ApplyPlan(p).One(t).Expect(t, topic, "TOPIC_AUTHORIZATION_FAILED", "missing permission: "+onTopic("ALTER", topic))
 	})
@@ -170,7 +170,7 @@ func TestAssignmentDescribeOnly(t *testing.T) {
 	w := h.Walk()
 	said := w.Plan(r, withReplicas(topic, on(2), on(3))).Diagnostics
 	said.NoErrors(t)
-	for _, acl := range []string{onTopic("DESCRIBE_CONFIGS", topic), onTopic("ALTER", topic), "ALTER on Cluster"} {
+	for _, acl := range []string{onTopic("DESCRIBE_CONFIGS", topic), onTopic("ALTER", topic)} {
 		if !names(said, acl) {
 			t.Errorf("It does not name %s:\n%s", acl, said)
 		}

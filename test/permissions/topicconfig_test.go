@@ -32,7 +32,7 @@ func TestTopicConfigDescribeOnly(t *testing.T) {
 		said = append(said, p.Diagnostics...)
 	}
 	warning := said.OneWarning(t)
-	warning.Expect(t, "Kafka did not validate this plan", onTopic("ALTER_CONFIGS", topics[0]), "to validate and to apply")
+	warning.Expect(t, "Kafka did not validate this plan", onTopic("ALTER_CONFIGS", topics[0]), "only the apply needs")
 	h.Empty(resources[0], ofTopic(topics[0], configs{"flush.ms": "1000"}))
 	h.untouched()
 }

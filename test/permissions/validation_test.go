@@ -190,7 +190,7 @@ func TestEveryBrokerOfAPlanIsChecked(t *testing.T) {
 
 	w := h.Walk()
 	valid := values{"broker_id": 1, "config": configs{jitter: "9000"}, "unmanaged_keys": []string{"*"}}
-	w.Plan(h.Resource(brokerConfig), valid).Diagnostics.OneWarning(t).Expect(t, "types of configs", "dynamic")
+	w.Plan(h.Resource(brokerConfig), valid).Diagnostics.OneWarning(t).Expect(t, "did not validate", "ALTER_CONFIGS on Cluster")
 
 	static := values{"broker_id": 2, "config": configs{"num.partitions": "3"}}
 	w.Plan(h.Resource(brokerConfig), static).Diagnostics.One(t).Expect(t, "broker 2", "cannot be updated dynamically")
@@ -213,7 +213,7 @@ func TestGroupsAndSubscriptionsOfAPlanUser(t *testing.T) {
 		return h.Plan(h.Resource("kafka_client_metrics_config"), values{"name": name, "config": configs{"metrics": "*", key: "1000"}}).Diagnostics
 	}
 
-	group("consumer.session.timeout.ms", "50000").OneWarning(t).Expect(t, "ALTER_CONFIGS on Group", "names and types")
+	group("consumer.session.timeout.ms", "50000").OneWarning(t).Expect(t, "ALTER_CONFIGS on Group")
 	group("consumer.session.timeout.ms", "50s").One(t).Expect(t, name, "whole number")
 	group("consumer.sesion.timeout.ms", "50000").One(t).Expect(t, `Did you mean "consumer.session.timeout.ms"?`)
 
@@ -222,6 +222,6 @@ func TestGroupsAndSubscriptionsOfAPlanUser(t *testing.T) {
 	h.admin.Plan(h.Resource("kafka_group_config"), internal).Diagnostics.NoErrors(t)
 	group("streams.num.warmup.replicas", "1").NoErrors(t)
 
-	subscription("interval.ms").OneWarning(t).Expect(t, "ALTER_CONFIGS on Cluster", "names and types")
+	subscription("interval.ms").OneWarning(t).Expect(t, "ALTER_CONFIGS on Cluster")
 	subscription("intervall.ms").One(t).Expect(t, name, `Did you mean "interval.ms"?`)
 }

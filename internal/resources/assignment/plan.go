@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
@@ -228,7 +229,7 @@ func (p *operation) check(ctx context.Context, s snapshot, wanted, before placem
 	p.warnOfMissingRacks(c)
 	if c.reassigns() {
 		if may, err := p.kafka.MayAlterCluster(ctx); err == nil && !may {
-			p.warnOnce("The principal may not move replicas", "Moving replicas needs ALTER on Cluster, which the principal of this provider lacks. The apply needs it.")
+			p.diags.Append(p.run.WarnReadOnly(kafkaapi.Topic(p.Topic), "ALTER on Cluster", "")...)
 		}
 	}
 }
@@ -247,12 +248,8 @@ func (p *operation) reportValidation(err error) {
 	if err == nil {
 		return
 	}
-	if errors.Is(err, kafkaapi.ErrNotValidated) {
+	if diagnostics.IsNotValidated(err) {
 		p.diags.Append(p.run.NotValidated("new partitions", kafkaapi.Topic(p.Topic), err)...)
-		return
-	}
-	if errors.Is(err, kafkaapi.ErrNotAuthorized) {
-		p.warnOnce("Kafka did not validate new partitions", explain(err)+" The apply needs it.")
 		return
 	}
 	at, summary := p.partitionsPath(), fmt.Sprintf("Kafka rejected new partitions of topic %q", p.Topic)
@@ -262,14 +259,6 @@ func (p *operation) reportValidation(err error) {
 		return
 	}
 	p.diags.AddAttributeError(at, summary, explain(err))
-}
-
-// warnOnce warns of a missing permission, once in a plan: the warning would be the same for every
-// topic.
-func (p *operation) warnOnce(summary, detail string) {
-	if p.run.Once("assignment: " + summary) {
-		p.diags.AddWarning(summary, fmt.Sprintf("First seen at topic %q: ", p.Topic)+detail)
-	}
 }
 
 // rejectDeclaration reports a declaration that no replicas can satisfy, on the attribute that

@@ -21,6 +21,8 @@ import (
 type Unvalidated struct {
 	// Kind names the changes that share one warning.
 	Kind string
+	// IsReplacement says that Terraform may drop the warning, so it must not use up the one for the whole plan.
+	IsReplacement bool
 	// Reason is the error of the validation, one of diagnostics.IsNotValidated.
 	Reason error
 	// Set has the configs that the change writes.
@@ -167,22 +169,30 @@ func (o *operation) reportProblem(ctx context.Context, problem configset.Problem
 	}
 }
 
-// warnNotValidated says why brokers did not validate a change that has no error, once for each kind of change and
-// result of the stand-in. scope has the sentence about the provider's own checks.
+// warnNotValidated says why brokers did not validate a change that has no error. A missing permission is one warning for
+// the whole plan. Other reasons, and rejections of the stand-in, are given once for each kind of change. scope has the
+// sentence about the provider's own checks.
 func (o *operation) warnNotValidated(u Unvalidated, scope string) {
-	reason, aboutStandIn := u.Reason, ""
-	if standIn, ok := errors.AsType[*standInError](reason); ok {
-		reason, aboutStandIn = standIn.request, standIn.explain(o.Config.secrets())
-	}
-	if o.diags.HasError() || !o.Run.Once("not validated: "+u.Kind+" "+aboutStandIn) {
+	if o.diags.HasError() {
 		return
 	}
 
-	why := display.Sentence(reason.Error())
-	if denied, ok := errors.AsType[*kafkaapi.Error](reason); ok {
-		why = "the principal of this provider needs " + denied.Permission + " to validate and to apply."
+	reason, aboutStandIn, isRejected := u.Reason, "", false
+	if standIn, ok := errors.AsType[*standInError](reason); ok {
+		reason, aboutStandIn = standIn.request, standIn.explain(o.Config.secrets())
+		isRejected = standIn.standIn != nil && !errors.Is(standIn.standIn, kafkaapi.ErrNotAuthorized)
 	}
-	o.diags.AddWarning("Kafka did not validate this plan", fmt.Sprintf(
-		`First seen at %s: %s %s%sTo turn off validation and this warning, set plan_validation = "off" in the provider.`,
-		o.Entity, why, scope, aboutStandIn))
+
+	why := display.Sentence(reason.Error())
+	denied, isDenied := errors.AsType[*kafkaapi.Error](reason)
+	if isDenied {
+		why = "the principal lacks " + denied.Permission + ", which only the apply needs."
+	}
+
+	switch {
+	case isDenied && !isRejected && !u.IsReplacement:
+		o.diags.Append(o.Run.WarnReadOnly(o.Entity, denied.Permission, aboutStandIn)...)
+	case o.Run.Once("not validated: " + u.Kind + " " + aboutStandIn):
+		o.diags.Append(runstate.NotValidatedWarning(o.Entity, why+" "+scope+aboutStandIn))
+	}
 }

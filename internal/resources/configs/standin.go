@@ -144,7 +144,7 @@ func (e *standInError) explain(secrets []string) string {
 	case e.standIn == nil:
 		return fmt.Sprintf("The brokers accept the same settings under the name %q, but %s. ", kafkaapi.StandInTopic, e.gap)
 	case errors.Is(e.standIn, kafkaapi.ErrNotAuthorized):
-		return fmt.Sprintf("To have the brokers validate topics for a principal that only plans, grant it CREATE on Topic %q. "+
+		return fmt.Sprintf("With CREATE on Topic %q, brokers validate topics for a principal that only plans. "+
 			"The provider never creates that topic. ", kafkaapi.StandInTopic)
 	case errors.Is(e.standIn, kafkaapi.ErrTopicExists):
 		return fmt.Sprintf("The brokers cannot validate it under the name %q, because that topic exists. Delete it. ", kafkaapi.StandInTopic)

@@ -41,8 +41,9 @@ func (e collisionError) Error() string {
 func (collisionError) Is(target error) bool { return target == kafkaapi.ErrInvalidTopic }
 
 // checkDescribed checks a new topic that brokers did not validate against the configs and brokers that they describe.
-// Unless it finds an error, it warns once for each kind. reason is the error of the validation.
-func (r *Resource) checkDescribed(ctx context.Context, t declaredTopic, planned kafkaapi.NewTopic, kind string, reason error) diag.Diagnostics {
+// Unless it finds an error, it warns. replaced is the name of the topic that it replaces, and reason is the error of the
+// validation.
+func (r *Resource) checkDescribed(ctx context.Context, t declaredTopic, planned kafkaapi.NewTopic, replaced string, reason error) diag.Diagnostics {
 	brokers, diags := r.checkBrokers(ctx, t.Name, planned)
 	declared, known := t.Configs.Declared()
 	if !known {
@@ -50,7 +51,8 @@ func (r *Resource) checkDescribed(ctx context.Context, t declaredTopic, planned 
 	}
 
 	return r.configs.CheckUnvalidatedTopic(ctx, t.Request(), configs.Unvalidated{
-		Kind: kind, Reason: reason, Set: declared, Checked: brokers, Found: diags,
+		Kind: "new topics " + replaced, IsReplacement: replaced != "",
+		Reason: reason, Set: declared, Checked: brokers, Found: diags,
 	})
 }
 

@@ -49,8 +49,7 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	}
 
 	if notValidated != nil {
-		// Terraform drops most warnings of a replacement, so it must not use up the one for all new topics.
-		if diags.Append(r.checkDescribed(ctx, t, planned, "new topics "+replaced.Name, notValidated)...); diags.HasError() {
+		if diags.Append(r.checkDescribed(ctx, t, planned, replaced.Name, notValidated)...); diags.HasError() {
 			return diags
 		}
 	}
