@@ -35,6 +35,8 @@ func TestAccClusterBalance_story(t *testing.T) {
 	followGuides(t, w, cluster)
 	t.Run("interrupted create", func(t *testing.T) { interruptCreate(newHarness(t, cluster)) })
 	t.Run("released state", func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t)) })
+	t.Run("throttle of another tool", func(t *testing.T) { keepOtherThrottle(newHarness(t, cluster)) })
+	t.Run("lost target", func(t *testing.T) { loseTarget(newHarness(t, cluster)) })
 	t.Run("broken broker", func(t *testing.T) { breakBroker(newHarness(t, cluster)) })
 }
 
