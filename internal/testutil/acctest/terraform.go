@@ -24,8 +24,17 @@ type Terraform struct {
 	Context context.Context //nolint:containedctx // it simulates the stop signal of Terraform
 	// BeforeIdentity simulates Terraform before 1.12, which never sends a stored identity.
 	BeforeIdentity bool
+	// NewServer starts another provider than the real one, for a simulated cluster.
+	NewServer func() Server
 
 	t testing.TB
+}
+
+// Server is one process of a provider.
+type Server interface {
+	tfprotov6.ProviderServer
+	// CloseIdle is called at the end of the test.
+	CloseIdle()
 }
 
 // New returns a Terraform with a provider block.
@@ -56,13 +65,22 @@ type Walk struct {
 // Start starts a provider without configuring it, as terraform validate does.
 func (tf *Terraform) Start() *Walk {
 	tf.t.Helper()
-	w := &Walk{tf: tf, server: provider.NewServer("test")()}
-	tf.t.Cleanup(w.server.(interface{ CloseIdle() }).CloseIdle) //nolint:forcetypeassert // every test would fail
+	server := tf.newServer()
+	tf.t.Cleanup(server.CloseIdle)
+
+	w := &Walk{tf: tf, server: server}
 	schema, err := w.server.GetProviderSchema(tf.context(), &tfprotov6.GetProviderSchemaRequest{})
 	w.must(err)
 	w.schema = schema
 	diagnosticsOf(tf.t, schema.Diagnostics).None(tf.t)
 	return w
+}
+
+func (tf *Terraform) newServer() Server {
+	if tf.NewServer != nil {
+		return tf.NewServer()
+	}
+	return provider.NewServer("test")().(Server) //nolint:forcetypeassert // every test would fail
 }
 
 // ConfigurePlan starts a provider, validates its block and configures it as in a plan. The provider connects.
