@@ -129,6 +129,7 @@ linters:
             - "!**/internal/provider/**"
             - "!**/internal/export/**"
             - "!**/internal/resources/**"
+            - "!**/internal/reassign/simulation/**"
             - "!**/internal/runstate/**"
             - "!**/internal/diagnostics/**"
             - "!**/internal/functions/**"
@@ -261,7 +262,7 @@ linters:
 
         # The executor of reassignments does not know Terraform.
         reassign:
-          files: ["**/internal/reassign/**"]
+          files: ["**/internal/reassign/**", "!**/internal/reassign/simulation/**"] # which also tests the balance
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka/internal/provider
               desc: nothing points back to the provider

@@ -224,7 +224,7 @@ test-faults-quick: have-jvm $(BIN)/testreport ## Four random runs with ACLs and 
 SIMULATIONS ?= 10000
 
 .PHONY: test-simulation
-test-simulation: have-go ## The executor of replica moves on simulated clusters with faults (SIMULATIONS, SEED)
+test-simulation: have-go ## The executor of replica moves and the balance on simulated clusters with faults (SIMULATIONS, SEED)
 	SIMULATION_RUNS=$(SIMULATIONS) SIMULATION_SEED=$(SEED) go test -count=1 -v -timeout 6h ./internal/reassign/simulation
 
 FUZZTIME ?= 60s

@@ -22,14 +22,26 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
-// TestExecutorKeepsItsInvariants runs SIMULATION_RUNS seeds, beginning with SIMULATION_SEED.
 func TestExecutorKeepsItsInvariants(t *testing.T) {
+	runSeeds(t, func(_ *testing.T, d dice) *cluster { return simulate(d) },
+		"submissions", "cancellations", "interrupts", "stalls", "rejections", "resumed moves", "drops", "copies above 90 %")
+}
+
+// runSeeds runs SIMULATION_RUNS seeds, beginning with SIMULATION_SEED. Among 100 or more, each of the expected
+// things must happen.
+func runSeeds(t *testing.T, simulate func(*testing.T, dice) *cluster, expected ...string) {
+	t.Parallel()
 	first, runs := number(t, "SIMULATION_SEED", 1), number(t, "SIMULATION_RUNS", 300)
 	counts, failed := map[string]int{}, map[string]int{}
 
 	for seed := first; seed < first+runs; seed++ {
-		synctest.Test(t, func(*testing.T) {
-			c := simulate(seed)
+		synctest.Test(t, func(bubble *testing.T) {
+			c := simulate(bubble, dice{rand.New(rand.NewPCG(seed, 0))})
+			time.Sleep(time.Minute) // the executor's goroutines end
+
+			for _, line := range c.story {
+				t.Log(line)
+			}
 			for what, n := range c.counts {
 				counts[what] += n
 			}
@@ -45,7 +57,7 @@ func TestExecutorKeepsItsInvariants(t *testing.T) {
 	if len(failed) > 0 {
 		t.Errorf("Seeds with a violation, by invariant: %v", failed)
 	}
-	for _, what := range []string{"submissions", "cancellations", "interrupts", "stalls", "rejections", "resumed moves", "drops"} {
+	for _, what := range expected {
 		if runs >= 100 && counts[what] == 0 {
 			t.Errorf("The seeds had no %s", what)
 		}
@@ -73,6 +85,12 @@ type apply struct {
 	interruptAfter time.Duration
 	began          time.Time
 	ended          bool
+	// writes counts the changes that it has requested.
+	writes int
+
+	// wanted has the replicas of the executor's jobs. It is nil for a balance, which has a review instead.
+	wanted map[*partition][]int32
+	*review
 }
 
 // resource is the configuration and the state of a topic.
@@ -87,12 +105,14 @@ type resource struct {
 }
 
 // simulate runs the applies of a seed. All but the last are interrupted, and the configuration may change in between.
-func simulate(seed uint64) *cluster {
-	d := dice{rand.New(rand.NewPCG(seed, 0))}
-	calm := d.oneIn(5)
-	c := newCluster(d, calm)
-	if !calm {
-		c.addFaults(d)
+func simulate(d dice) *cluster {
+	kind := d.IntN(6)
+	calm, isCrowded := kind == 0, kind == 1
+	c := newCluster(d, calm || isCrowded)
+	if isCrowded {
+		oneOf(d, c.brokers...).crowd(d)
+	} else if !calm {
+		c.addFaults(d, 10)
 	}
 
 	var resources []*resource
@@ -133,8 +153,6 @@ func simulate(seed uint64) *cluster {
 			r.factor = 1 + d.IntN(2)
 		}
 	}
-
-	time.Sleep(time.Minute) // the executor's goroutines end
 	return c
 }
 
@@ -142,7 +160,7 @@ func simulate(seed uint64) *cluster {
 // longer wanted, and then runs a job. The checks of a plan do not run, so those of the executor are the only ones.
 func (c *cluster) run(a *apply, resources []*resource) (succeeded bool) {
 	unlock := c.look()
-	c.apply, a.began = a, time.Now()
+	c.apply, a.began, a.wanted = a, time.Now(), map[*partition][]int32{}
 	unlock()
 
 	ctx, interrupt := context.WithTimeout(context.Background(), applyTimeout)
@@ -151,6 +169,7 @@ func (c *cluster) run(a *apply, resources []*resource) (succeeded bool) {
 		defer time.AfterFunc(a.interruptAfter, interrupt).Stop()
 	}
 
+	c.traceState("Apply with %+v", a.settings)
 	executor := reassign.New(c, a.settings)
 	var all sync.WaitGroup
 	for _, r := range resources {
@@ -248,9 +267,11 @@ func (c *cluster) job(r *resource) (job reassign.Job, complete bool) {
 		case p.move != nil:
 			complete = false
 		case !isWanted:
+			c.apply.wanted[p] = r.wanted[i]
 			job.Moves = append(job.Moves, reassign.Move{Partition: p.number, From: p.replicas, To: r.wanted[i]})
 		}
 	}
+	c.trace("Job %+v", job)
 	return job, complete
 }
 

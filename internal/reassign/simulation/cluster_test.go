@@ -29,6 +29,9 @@ type cluster struct {
 	awaited    kafkaapi.Awaited
 	// speed is how many bytes a replica copies in a second.
 	speed int64
+	// deletions are the removed logs that still take space, oldest first. deleteDelay is file.delete.delay.ms.
+	deletions   []deletion
+	deleteDelay time.Duration
 
 	// lag is how far the broker is behind that answers Metadata and describes the configs of topics.
 	lag time.Duration
@@ -41,10 +44,14 @@ type cluster struct {
 	growth []int64
 	// meddled: another tool has moved a partition.
 	meddled bool
+	// hasFaults: the scenario has drawn a fault.
+	hasFaults bool
 
 	apply      *apply
 	violations map[string]string
 	counts     map[string]int
+	// story has the steps of the seed, if the test runs only one.
+	story []string
 }
 
 type event struct {
@@ -54,6 +61,7 @@ type event struct {
 
 type broker struct {
 	id   int32
+	rack string
 	dirs []*directory
 	down bool
 	// returned is when it last came back.
@@ -61,15 +69,6 @@ type broker struct {
 	// silent is the time until which it does not describe its log directories.
 	silent time.Time
 }
-
-type directory struct {
-	path             string
-	volume           *volume
-	replicas         int
-	failed, cordoned bool
-}
-
-type volume struct{ total, free int64 }
 
 // replica is the log of a partition on a broker.
 type replica struct {
@@ -96,6 +95,8 @@ type partition struct {
 	changed time.Time
 	// move is the reassignment in progress, cancelled the last one that was cancelled.
 	move, cancelled *move
+	// rests: nothing happens to it until an event or a request. That only saves time.
+	rests bool
 }
 
 // move is a reassignment in progress.
@@ -103,6 +104,8 @@ type move struct {
 	began time.Time
 	// foreign: another tool has started it. throttled: an apply with a throttle has.
 	foreign, throttled bool
+	// rate is the throttle that another tool has set for it, or 0.
+	rate int64
 	// known is the last apply that has started it, or was told of it.
 	known *apply
 	// missing is what the new replicas lack. idle and notCloser are when they last received nothing, and when
@@ -137,17 +140,32 @@ func (c *cluster) look() (unlock func()) {
 		c.now = c.now.Add(time.Second)
 		c.growth = append(c.growth, c.growth[len(c.growth)-1])
 
+		c.deleteLogs()
+
+		happened := false
 		for len(c.events) > 0 && !c.events[0].at.After(c.now) {
 			c.events[0].do()
-			c.events = c.events[1:]
+			c.events, happened = c.events[1:], true
 		}
 		for _, p := range c.partitions {
-			c.replicate(p)
-			c.settle(p, c.now)
-			c.checkThrottle(p)
+			if happened || !p.rests {
+				c.replicate(p)
+				c.settle(p, c.now)
+				c.checkThrottle(p)
+			}
 		}
 	}
 	return c.mu.Unlock
+}
+
+// change changes the cluster now, and lets the controller react.
+func (c *cluster) change(do func()) {
+	defer c.look()()
+
+	do()
+	for _, p := range c.partitions {
+		c.settle(p, time.Now())
+	}
 }
 
 // isOnline reports whether a broker can read and write its replica.
@@ -200,6 +218,9 @@ func (c *cluster) fetch(p *partition, id int32) int64 {
 	if !inSync {
 		bytes = min(bytes, c.speed)
 	}
+	if !inSync && p.move != nil && p.move.rate > 0 {
+		bytes = min(bytes, p.move.rate)
+	}
 	r.bytes, r.dir.volume.free = r.bytes+bytes, r.dir.volume.free-bytes
 	if inSync {
 		return 0
@@ -242,8 +263,8 @@ func (c *cluster) settle(p *partition, now time.Time) {
 
 	if !slices.Contains(p.inSync, p.leader) || slices.Contains(offline, p.leader) {
 		leader := int32(-1)
-		if eligible := placement.Added(offline, p.inSync); len(eligible) > 0 {
-			leader = eligible[0]
+		if i := slices.IndexFunc(p.replicas, func(id int32) bool { return p.mayLead(id, offline) }); i >= 0 {
+			leader = p.replicas[i]
 		}
 		if leader != p.leader {
 			p.leader, p.changed = leader, now
@@ -257,6 +278,19 @@ func (c *cluster) settle(p *partition, now time.Time) {
 			Partition: p.number, Leader: p.leader, Replicas: p.replicas, InSyncReplicas: p.inSync, OfflineReplicas: offline,
 		})
 	}
+
+	p.rests = p.move == nil && p.written == 0 && !now.Before(p.burstEnd) && !c.hasLaggingReplica(p)
+}
+
+func (p *partition) mayLead(id int32, offline []int32) bool {
+	return slices.Contains(p.inSync, id) && !slices.Contains(offline, id)
+}
+
+// hasLaggingReplica reports whether a replica could catch up, or is about to fall out of sync.
+func (c *cluster) hasLaggingReplica(p *partition) bool {
+	return slices.ContainsFunc(p.former(), func(id int32) bool {
+		return c.isOnline(p, id) && (!slices.Contains(p.inSync, id) || c.now.Before(p.logs[id].stuck))
+	})
 }
 
 func (c *cluster) awaitsAll(adding, removing []int32) bool {
@@ -284,26 +318,8 @@ func (c *cluster) beginMove(p *partition, to []int32, m *move) {
 // endMove completes or cancels a reassignment, and deletes the replicas that go.
 func (c *cluster) endMove(p *partition, gone []int32) {
 	for _, id := range gone {
-		if r := p.logs[id]; r != nil {
-			r.dir.replicas--
-			r.dir.volume.free += r.bytes
-			delete(p.logs, id)
-		}
+		c.removeLog(p, id)
 	}
 	p.replicas, p.inSync = placement.Added(gone, p.replicas), placement.Added(gone, p.inSync)
 	p.adding, p.removing, p.move = nil, nil, nil
-}
-
-// createLog puts a replica into one of the online, uncordoned directories with the fewest replicas.
-func (c *cluster) createLog(p *partition, id int32) {
-	var chosen *directory
-	dirs := c.brokers[id].dirs
-	for _, i := range c.random.Perm(len(dirs)) {
-		if d := dirs[i]; !d.failed && !d.cordoned && (chosen == nil || d.replicas < chosen.replicas) {
-			chosen = d
-		}
-	}
-
-	chosen.replicas++
-	p.logs[id] = &replica{dir: chosen}
 }

@@ -1,12 +1,27 @@
 // SPDX-License-Identifier: MPL-2.0
 
-// Package simulation tests the executor on a simulated cluster and a fake clock. A seed decides the cluster, its
-// faults and the applies. Each write of the executor is judged by the true state of the cluster, not by the
+// Package simulation tests the executor and kafka_cluster_balance on a simulated cluster and a fake clock. A seed
+// decides the cluster, its faults and the applies. Each write is judged by the true state of the cluster, not by the
 // provider's own functions. Tests with real brokers cover how Kafka behaves.
 //
-//	cluster_test.go     brokers, disks and partitions, and what Kafka does with them each second
-//	requests_test.go    the requests of the executor, with their lag and their failures
-//	scenario_test.go    the cluster and the faults of a seed
-//	apply_test.go       the applies of a seed, and the test
-//	invariants_test.go  what must always hold
+// Both tests share the model of Kafka and these rules:
+//
+//	cluster_test.go     brokers and partitions, and what Kafka does with them each second
+//	disks_test.go       directories, volumes and delayed deletion, and the rules about disks
+//	requests_test.go    the requests of the provider, with their lag and their failures
+//	scenario_test.go    the faults of a seed, and the cluster for the executor
+//	invariants_test.go  what must hold for every move
+//	trace_test.go       the log of a single seed
+//
+// The test of the executor gives it declared replicas:
+//
+//	apply_test.go  the applies of a seed
+//
+// The test of the balance refreshes, plans and applies the resource through the plugin protocol:
+//
+//	terraform_test.go           a provider with only this resource
+//	balance_scenario_test.go    the cluster, and what changes between a plan and its apply
+//	balance_test.go             the goals, plans and applies of a seed
+//	wayout_test.go              the last applies, which follow the advice of errors until the plan is empty
+//	balance_invariants_test.go  what must hold for a balance
 package simulation

@@ -98,14 +98,17 @@ func (c *cluster) checkHealth(p *partition, to []int32) {
 
 // checkCancellation applies the rule for healthy replicas to the way back.
 func (c *cluster) checkCancellation(p *partition) {
-	healthy, known := c.healthyOf(p)
-	left := len(placement.Added(p.adding, healthy))
-	if known && (left == 0 || left < len(healthy) && left < len(p.former())) {
+	if healthy, known := c.healthyOf(p); known && !p.isSafeToCancel(healthy) {
 		c.violate("a cancellation loses no healthy replica", fmt.Sprintf("%s with the healthy replicas %v", p, healthy))
 	}
-	if p.move.foreign && time.Since(p.move.began) > pollAge {
+	if p.move.foreign && time.Since(p.move.began) > pollAge && !c.copiesToLostBroker(p) {
 		c.violate("another tool is left alone", fmt.Sprintf("the move of %s is cancelled", p))
 	}
+}
+
+func (p *partition) isSafeToCancel(healthy []int32) bool {
+	left := len(placement.Added(p.adding, healthy))
+	return left > 0 && (left == len(healthy) || left == len(p.former()))
 }
 
 // checkReplacement judges a submission for a partition that is being moved.
@@ -142,40 +145,6 @@ func (c *cluster) checkLimit(begun *partition) {
 	}
 }
 
-// checkSpace fails if the volume that a new replica has got is too small for the copies of the apply.
-func (c *cluster) checkSpace(begun *partition) {
-	if time.Since(c.disturbed) <= readAge {
-		return
-	}
-	last := len(c.growth) - 1
-	unforeseen := c.growth[last] - c.growth[max(last-int(readAge.Seconds()), 0)]
-
-	for _, id := range begun.adding {
-		if begun.logs[id] == nil || c.brokers[id].wasSilent(readAge) {
-			continue
-		}
-
-		v, needed := begun.logs[id].dir.volume, int64(0)
-		for _, p := range c.partitions {
-			r := p.logs[id]
-			isArriving := slices.Contains(p.adding, id) && p.move.known == c.apply && c.isOnline(p, id) && r.dir.volume == v
-			if isArriving && (p == begun || c.isMeasurable(p)) {
-				needed += p.size - r.bytes
-			}
-		}
-
-		if needed > max(v.free, 0)+unforeseen {
-			c.violate("new replicas fit", fmt.Sprintf("%s needs %d MiB in %s of broker %d, which has %d MiB",
-				begun, needed/mib, begun.logs[id].dir.path, id, v.free/mib))
-		}
-	}
-}
-
-// isMeasurable reports whether the leader of a partition reports its size.
-func (c *cluster) isMeasurable(p *partition) bool {
-	return p.leader >= 0 && c.isOnline(p, p.leader) && !c.brokers[p.leader].wasSilent(readAge)
-}
-
 // checkThrottle fails if a reassignment that was started with a throttle copies without it. A broker that was down
 // gets its rate from an apply that sees it come back.
 func (c *cluster) checkThrottle(p *partition) {
@@ -185,7 +154,7 @@ func (c *cluster) checkThrottle(p *partition) {
 
 	lists := c.configsOf(kafkaapi.Topic(p.topic), time.Now())
 	expect := func(id int32, list, rate string) {
-		if !slices.Contains(strings.Split(lists[list], ","), fmt.Sprintf("%d:%d", p.number, id)) {
+		if !slices.Contains(strings.Split(lists[list], ","), p.entry(id)) {
 			c.violate("a running move has its throttle", fmt.Sprintf("%s has %s = %q", p, list, lists[list]))
 		}
 
@@ -204,6 +173,34 @@ func (c *cluster) checkThrottle(p *partition) {
 		}
 	}
 }
+
+// checkOtherThrottles fails if a reassignment of another tool has lost a part of its throttle.
+func (c *cluster) checkOtherThrottles() {
+	for _, p := range c.partitions {
+		if p.move == nil || p.move.rate == 0 {
+			continue
+		}
+
+		lists := c.configsOf(kafkaapi.Topic(p.topic), time.Now())
+		expect := func(id int32, list, key string) {
+			rate := c.configsOf(kafkaapi.BrokerEntity(id), time.Now())[key]
+			if rate != strconv.FormatInt(p.move.rate, 10) || !slices.Contains(strings.Split(lists[list], ","), p.entry(id)) {
+				c.violate("another tool keeps its throttle", fmt.Sprintf("%s had the rate %d. Broker %d has %s = %q, and %s = %q",
+					p, p.move.rate, id, key, rate, list, lists[list]))
+			}
+		}
+
+		for _, id := range p.former() {
+			expect(id, leaderList, leaderRate)
+		}
+		for _, id := range p.adding {
+			expect(id, followerList, followerRate)
+		}
+	}
+}
+
+// entry returns a replica as the lists of throttled replicas name it.
+func (p *partition) entry(id int32) string { return fmt.Sprintf("%d:%d", p.number, id) }
 
 // checkRate fails if a new reassignment gets another rate than the configured one. No operator sets one here.
 func (c *cluster) checkRate(p *partition) {
@@ -258,8 +255,14 @@ func (c *cluster) checkEnd(resources []*resource, succeeded, calm bool) {
 		}
 	}
 
+	if succeeded {
+		c.checkNoThrottle()
+	}
+}
+
+func (c *cluster) checkNoThrottle() {
 	for e := range c.configs {
-		if left := c.configsOf(e, time.Now()); succeeded && c.isUndisturbed() && len(left) > 0 {
+		if left := c.configsOf(e, time.Now()); c.isUndisturbed() && len(left) > 0 {
 			c.violate("no throttle is left", fmt.Sprintf("%s has %v", e, left))
 		}
 	}

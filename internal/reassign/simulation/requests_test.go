@@ -10,14 +10,15 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/clusterbalance"
 )
 
-var _ reassign.Kafka = (*cluster)(nil)
+var _ clusterbalance.Kafka = (*cluster)(nil)
 
 const (
 	leaderList, followerList = "leader.replication.throttled.replicas", "follower.replication.throttled.replicas"
 	leaderRate, followerRate = "leader.replication.throttled.rate", "follower.replication.throttled.rate"
+	minInSync                = "min.insync.replicas"
 )
 
 func isNow(until time.Time) bool { return time.Now().Before(until) }
@@ -32,9 +33,10 @@ func pause(ctx context.Context, d time.Duration) {
 
 func (c *cluster) Cluster(context.Context) (live kafkaapi.Cluster, err error) {
 	defer c.look()()
+	live.ID = "simulated"
 	for _, b := range c.brokers {
 		if !b.down {
-			live.Brokers = append(live.Brokers, kafkaapi.Broker{ID: b.id})
+			live.Brokers = append(live.Brokers, kafkaapi.Broker{ID: b.id, Rack: b.rack})
 		}
 	}
 	return live, nil
@@ -43,7 +45,7 @@ func (c *cluster) Cluster(context.Context) (live kafkaapi.Cluster, err error) {
 func (c *cluster) RegisteredBrokers(context.Context) (all []kafkaapi.Broker, complete bool, err error) {
 	defer c.look()()
 	for _, b := range c.brokers {
-		all = append(all, kafkaapi.Broker{ID: b.id, Fenced: b.down})
+		all = append(all, kafkaapi.Broker{ID: b.id, Rack: b.rack, Fenced: b.down})
 	}
 	return all, true, nil
 }
@@ -68,18 +70,59 @@ func (c *cluster) DescribeTopicStates(ctx context.Context, names []string) (all 
 	defer c.look()()
 
 	for _, name := range names {
-		state := kafkaapi.TopicState{Moving: moving[name], MovesErr: err, Awaited: c.awaited}
-		state.Name = name
-		if isNow(c.metadataFails) {
-			state.Err = kafkaapi.ErrBrokerUnavailable
-		} else {
-			for _, p := range c.topics[name] {
-				state.Partitions = append(state.Partitions, p.described.at(time.Now().Add(-c.lag)))
-			}
-		}
-		all = append(all, state)
+		all = append(all, kafkaapi.TopicState{TopicDescription: c.describe(name), Moving: moving[name], MovesErr: err, Awaited: c.awaited})
 	}
 	return all
+}
+
+func (c *cluster) describe(topic string) kafkaapi.TopicDescription {
+	described := kafkaapi.TopicDescription{Name: topic}
+	if isNow(c.metadataFails) {
+		described.Err = kafkaapi.ErrBrokerUnavailable
+		return described
+	}
+
+	for _, p := range c.topics[topic] {
+		described.Partitions = append(described.Partitions, p.described.at(time.Now().Add(-c.lag)))
+	}
+	return described
+}
+
+func (c *cluster) DescribeTopics(_ context.Context, names []string) (all []kafkaapi.TopicDescription) {
+	defer c.look()()
+	for _, name := range names {
+		all = append(all, c.describe(name))
+	}
+	return all
+}
+
+func (c *cluster) AllTopics(context.Context) (all []kafkaapi.TopicDescription, err error) {
+	defer c.look()()
+	if isNow(c.metadataFails) {
+		return nil, kafkaapi.ErrBrokerUnavailable
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(c.topics)) {
+		all = append(all, c.describe(name))
+	}
+	return all, nil
+}
+
+func (c *cluster) Abilities() kafkaapi.Abilities {
+	return kafkaapi.Abilities{Reassigns: true, ElectsLeaders: true}
+}
+
+func (c *cluster) Awaited() kafkaapi.Awaited { return c.awaited }
+
+func (c *cluster) MayAlterCluster(context.Context) (bool, error) { return true, nil }
+
+// WithConfiguredCordons adds nothing, because the brokers of the model always show their cordons.
+func (c *cluster) WithConfiguredCordons(_ context.Context, responses []kafkaapi.BrokerLogDirs) []kafkaapi.BrokerLogDirs {
+	return responses
+}
+
+func (c *cluster) DescribeAllReplicas(ctx context.Context, brokers []int32) []kafkaapi.BrokerLogDirs {
+	return c.DescribeLogDirs(ctx, brokers, kafkaapi.EveryReplica())
 }
 
 // DescribeLogDirs returns when a silent broker has had its time. The answers of the others are that old.
@@ -135,10 +178,13 @@ func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]in
 			p.move.foreign = false
 		default:
 			c.checkHealth(p, to)
+			c.checkMoveOfBalance(p, to)
 			c.beginMove(p, to, &move{began: time.Now(), throttled: c.apply.settings.ThrottleBytesPerSecond > 0, known: c.apply})
 			begun = append(begun, p)
 		}
 
+		c.trace("Reassignment of %s to %v", p, to)
+		c.apply.writes++
 		if err == nil && isNow(c.responsesAreLost) {
 			err = &kafkaapi.BrokerError{Request: "AlterPartitionReassignments", Err: errors.New("EOF")}
 		}
@@ -175,6 +221,28 @@ func (c *cluster) cancel(p *partition) error {
 	return nil
 }
 
+func (c *cluster) ElectPreferredLeaders(_ context.Context, of kafkaapi.TopicPartitions) (errs map[string]map[int32]error, _ error) {
+	defer c.look()()
+
+	for _, p := range c.partitions {
+		switch first := p.replicas[0]; {
+		case !slices.Contains(of[p.topic], p.number) || p.leader == first:
+		case !p.mayLead(first, p.described.at(time.Now()).OfflineReplicas):
+			errs = kafkaapi.SetPartition(errs, p.topic, p.number, kafkaapi.ErrPreferredLeaderNotAvailable)
+		default:
+			c.counts["elections"]++
+			c.apply.writes++
+			p.leader, p.changed = first, time.Now()
+			c.settle(p, time.Now())
+		}
+	}
+	return errs, nil
+}
+
+func (c *cluster) AwaitPreferredLeaders(ctx context.Context, _ kafkaapi.TopicPartitions) {
+	pause(ctx, c.lag)
+}
+
 // configsOf returns the configs that an entity had at a time.
 func (c *cluster) configsOf(e kafkaapi.Entity, when time.Time) map[string]string {
 	if c.configs[e] == nil {
@@ -203,6 +271,8 @@ func (c *cluster) DescribeConfigs(_ context.Context, entities []kafkaapi.Entity,
 			config := kafkaapi.Config{Name: key, Source: kafkaapi.SourceDefault}
 			if value, isSet := c.configsOf(e, when)[key]; isSet {
 				config.Value, config.Source = value, source
+			} else if key == minInSync { // if a topic inherited it, the plan would ask the client of the provider
+				config.Value, config.Source = "1", source
 			}
 			found.Configs = append(found.Configs, config)
 		}
@@ -225,10 +295,14 @@ func (c *cluster) AlterConfigs(ctx context.Context, alterations []kafkaapi.Alter
 		if id, isBroker := a.Entity.BrokerID(); isBroker && c.brokers[id].down {
 			result.Err = kafkaapi.ErrBrokerUnavailable
 		} else {
+			c.trace("Configs of %s: set %v, delete %v", a.Entity, a.Set, a.Delete)
 			c.alter(a)
+			c.apply.writes++
 		}
 		results = append(results, result)
 	}
+
+	c.checkOtherThrottles()
 	return results
 }
 

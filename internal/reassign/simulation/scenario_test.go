@@ -34,47 +34,63 @@ func (d dice) list(c *cluster, n int) (ids []int32) {
 	return ids
 }
 
-// newCluster returns a healthy cluster. A calm one has large disks and no producers.
-func newCluster(d dice, calm bool) *cluster {
-	c := &cluster{
-		random:     rand.New(rand.NewPCG(d.Uint64(), 0)),
-		now:        time.Now(),
-		topics:     map[string][]*partition{},
-		configs:    map[kafkaapi.Entity]*history[map[string]string]{},
-		awaited:    oneOf(d, kafkaapi.AwaitsNew, kafkaapi.AwaitsAllIfFewer, kafkaapi.AwaitsAll),
-		speed:      4 * mib,
-		lag:        oneOf(d, 0, 30*time.Millisecond, 500*time.Millisecond),
-		growth:     []int64{0},
-		violations: map[string]string{},
-		counts:     map[string]int{},
+// emptyCluster returns a cluster without brokers.
+func emptyCluster(d dice) *cluster {
+	return &cluster{
+		random:      rand.New(rand.NewPCG(d.Uint64(), 0)),
+		now:         time.Now(),
+		topics:      map[string][]*partition{},
+		configs:     map[kafkaapi.Entity]*history[map[string]string]{},
+		awaited:     oneOf(d, kafkaapi.AwaitsNew, kafkaapi.AwaitsAllIfFewer, kafkaapi.AwaitsAll),
+		speed:       4 * mib,
+		deleteDelay: oneOf(d, time.Second, time.Minute, time.Minute),
+		lag:         oneOf(d, 0, 30*time.Millisecond, 500*time.Millisecond),
+		growth:      []int64{0},
+		violations:  map[string]string{},
+		counts:      map[string]int{},
 	}
+}
 
+// newCluster returns a healthy cluster for the executor. A calm one has large disks and no producers.
+func newCluster(d dice, calm bool) *cluster {
+	c := emptyCluster(d)
 	for id := range int32(4 + d.IntN(2)) {
 		c.brokers = append(c.brokers, newBroker(d, id))
 	}
 	for topic := range 1 + d.IntN(3) {
 		for number := range int32(1 + d.IntN(5)) {
-			c.addPartition(d, fmt.Sprint("topic-", topic), number, calm)
+			p := c.addPartition(fmt.Sprint("topic-", topic), number, d.list(c, 1+d.IntN(3)), d.size())
+			if !calm {
+				p.written, p.rests = oneOf[int64](d, 0, 0, 0, 0, 0, mib/8, mib, c.speed+mib/2), false
+			}
 		}
 	}
 
 	isTight := !calm && d.oneIn(2)
 	for _, b := range c.brokers {
-		for _, dir := range b.dirs {
-			dir.volume.free = dir.volume.total / 2
-			if isTight && d.oneIn(2) {
-				dir.volume.free = d.Int64N(500 * mib)
+		for _, v := range b.volumes() {
+			if used := v.used(); isTight && d.oneIn(2) {
+				v.resize(used + oneOf[int64](d, 0, 1000*mib) + 1 + d.Int64N(500*mib))
+				v.free = min(v.free, 1+d.Int64N(500*mib)) // the rest has other files
 			}
 		}
 	}
 	return c
 }
 
+// crowd fills the volumes of a broker to about 90 %.
+func (b *broker) crowd(d dice) {
+	for _, v := range b.volumes() {
+		v.resize(v.used() + 1000*mib)
+		v.free = v.total * int64(5+d.IntN(15)) / 100
+	}
+}
+
 // newBroker returns a broker whose first directory is never cordoned and never fails.
 func newBroker(d dice, id int32) *broker {
 	b := &broker{id: id}
 	for i := range 1 + d.IntN(3) {
-		dir := &directory{path: fmt.Sprint("/data/", i), volume: &volume{total: 1<<40 + int64(i)}, cordoned: i > 0 && d.oneIn(6)}
+		dir := &directory{path: fmt.Sprint("/data/", i), volume: newVolume(1<<40 + int64(i)), cordoned: i > 0 && d.oneIn(6)}
 		if i > 0 && d.oneIn(4) {
 			dir.volume = b.dirs[i-1].volume
 		}
@@ -83,29 +99,30 @@ func newBroker(d dice, id int32) *broker {
 	return b
 }
 
-func (c *cluster) addPartition(d dice, topic string, number int32, calm bool) {
-	replicas := d.list(c, 1+d.IntN(3))
+// size returns the bytes of a partition.
+func (d dice) size() int64 { return d.Int64N(oneOf[int64](d, 8, 100, 300) * mib) }
+
+func (c *cluster) addPartition(topic string, number int32, replicas []int32, size int64) *partition {
 	p := &partition{
 		topic: topic, number: number, leader: replicas[0], replicas: replicas, inSync: replicas,
-		logs: map[int32]*replica{}, size: d.Int64N(oneOf[int64](d, 8, 100, 300) * mib),
-	}
-	if !calm {
-		p.written = oneOf[int64](d, 0, 0, 0, 0, 0, mib/8, mib, c.speed+mib/2)
+		logs: map[int32]*replica{}, size: size,
 	}
 
 	c.settle(p, c.now.Add(-time.Hour))
 	for _, r := range p.logs {
-		r.bytes = p.size
+		r.bytes, r.dir.volume.free = size, r.dir.volume.free-size
 	}
 	c.topics[topic], c.partitions = append(c.topics[topic], p), append(c.partitions, p)
+	return p
 }
 
-// addFaults draws the faults of a scenario.
-func (c *cluster) addFaults(d dice) {
+// addFaults draws fewer than so many faults.
+func (c *cluster) addFaults(d dice, limit int) {
 	faults := []func(dice, time.Time){
 		c.stopBroker, c.failDirectory, c.holdReplica, c.writeBurst, c.failReads, c.silenceBroker, c.disturbWrites, c.meddle,
 	}
-	for range d.IntN(10) {
+	for range d.IntN(limit) {
+		c.hasFaults = true
 		oneOf(d, faults...)(d, c.now.Add(d.seconds(1, int(faultTime.Seconds())>>d.IntN(4))))
 	}
 	slices.SortStableFunc(c.events, func(a, b event) int { return a.at.Compare(b.at) })
@@ -115,15 +132,15 @@ func (c *cluster) at(when time.Time, do func()) { c.events = append(c.events, ev
 
 func (c *cluster) stopBroker(d dice, when time.Time) {
 	b := oneOf(d, c.brokers...)
-	set := func(down bool) {
-		b.down, b.returned, c.disturbed = down, c.now, c.now
-		for _, p := range c.partitions {
-			p.changed = c.now
-		}
-	}
+	c.at(when, func() { c.setDown(b, true) })
+	c.at(when.Add(oneOf(d, d.seconds(5, 50), d.seconds(50, 200), time.Hour)), func() { c.setDown(b, false) })
+}
 
-	c.at(when, func() { set(true) })
-	c.at(when.Add(oneOf(d, d.seconds(5, 50), d.seconds(50, 200), time.Hour)), func() { set(false) })
+func (c *cluster) setDown(b *broker, down bool) {
+	b.down, b.returned, c.disturbed = down, c.now, c.now
+	for _, p := range c.partitions {
+		p.changed = c.now
+	}
 }
 
 func (c *cluster) failDirectory(d dice, when time.Time) {

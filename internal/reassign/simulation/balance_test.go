@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+)
+
+func TestBalanceKeepsItsInvariants(t *testing.T) {
+	runSeeds(t, simulateBalance, "submissions", "elections", "interrupts", "copies above 90 %", "bounded applies",
+		"applies after a broker joined", "moves while a broker is not well", "throttles of another tool", "cancellations",
+		"ways out", "empty plans")
+}
+
+// goal is the configuration of kafka_cluster_balance.
+type goal struct {
+	toEmpty, cordoned, demoted []int32
+	keep                       []string
+	// maxBytes and tolerance are not declared if they are 0.
+	maxBytes  int64
+	tolerance float64
+}
+
+func (g goal) values() acctest.Values {
+	timeout := applyTimeout.String()
+	values := acctest.Values{"timeouts": acctest.Values{"create": timeout, "update": timeout}}
+	for name, ids := range map[string][]int32{"brokers_to_empty": g.toEmpty, "cordoned": g.cordoned, "demoted": g.demoted} {
+		if len(ids) > 0 {
+			values[name] = slices.Compact(slices.Sorted(slices.Values(ids)))
+		}
+	}
+
+	if len(g.keep) > 0 {
+		values["keep"] = g.keep
+	}
+	if g.maxBytes > 0 {
+		values["max_bytes"] = g.maxBytes
+	}
+	if g.tolerance > 0 {
+		values["tolerance"] = g.tolerance
+	}
+	return values
+}
+
+// copiesLike reports whether two goals differ at most in the demoted brokers.
+func (g goal) copiesLike(other goal) bool {
+	g.demoted, other.demoted = nil, nil
+	return fmt.Sprint(g.values()) == fmt.Sprint(other.values())
+}
+
+// operator runs Terraform with a balance.
+type operator struct {
+	*cluster
+	dice
+	t         *testing.T
+	terraform *acctest.Terraform
+	resource  *acctest.Resource
+
+	settings       reassign.Settings
+	onInterruption reassign.Interruption
+	// goal is the configuration, applied the goal in state.
+	goal, applied goal
+}
+
+// simulateBalance runs a few applies while the goal and the cluster change. Then it applies until the plan is empty.
+func simulateBalance(t *testing.T, d dice) *cluster {
+	o := &operator{cluster: newUnevenCluster(d), dice: d, t: t, terraform: acctest.New(t, acctest.Values{})}
+	o.terraform.NewServer = func() acctest.Server { return newServer(o.cluster, o.settings) }
+	o.resource = o.terraform.Resource("kafka_cluster_balance")
+	o.onInterruption = oneOf(d, reassign.Continue, reassign.Continue, reassign.Cancel)
+	o.settings = reassign.Settings{
+		ThrottleBytesPerSecond: oneOf[int64](d, 0, 50*mib),
+		MaxMovesPerBroker:      oneOf(d, 1, 2, 5),
+		StallTimeout:           d.seconds(40, 120),
+	}
+
+	for range 1 + d.IntN(3) {
+		o.editGoal()
+		o.runWithSurprises()
+
+		time.Sleep(d.seconds(2, 90))
+		if d.oneIn(2) {
+			o.change(func() { o.surprise(d) })
+			time.Sleep(d.seconds(10, 20))
+		}
+	}
+
+	o.change(o.endFaults)
+	o.finish()
+	return o.cluster
+}
+
+func (o *operator) editGoal() {
+	one := o.list(o.cluster, 1)
+	switch o.IntN(12) {
+	case 0, 1:
+		o.goal.toEmpty = one
+	case 2:
+		o.goal.toEmpty = o.downBrokers()
+	case 3:
+		o.goal.cordoned = one
+	case 4, 5:
+		o.goal.demoted = oneOf(o.dice, one, one, nil)
+	case 6:
+		o.goal.keep = []string{"topic-0"}
+	case 7:
+		o.goal.maxBytes = 300*mib + o.Int64N(500*mib)
+	case 8:
+		o.goal.tolerance = oneOf(o.dice, 0.02, 0.5, 1)
+	}
+}
+
+// runWithSurprises plans and applies. The cluster may change in between, and the apply may meet faults or an interrupt.
+func (o *operator) runWithSurprises() {
+	plan, r := o.plan()
+	if !hasChanges(plan) {
+		return
+	}
+
+	if o.oneIn(2) {
+		r.isUnchanged, r.isDrift = false, false
+		o.change(func() { o.surprise(o.dice) })
+		time.Sleep(o.seconds(10, 20))
+	}
+
+	interruptAfter := time.Duration(0)
+	switch o.IntN(10) {
+	case 0:
+		interruptAfter = o.seconds(0, 20) + time.Duration(1+o.IntN(999))*time.Millisecond
+	case 1:
+		o.change(func() { o.addFaults(o.dice, 4) })
+	case 2:
+		o.change(func() {
+			o.events, o.hasFaults = slices.Insert(o.events, 0, event{o.now.Add(o.seconds(1, 5)), o.loseTarget}), true
+		})
+	}
+	o.applyPlan(plan, r, interruptAfter)
+}
+
+func hasChanges(plan *acctest.Plan) bool {
+	return plan.Action == acctest.Create || plan.Action == acctest.Update
+}
+
+// plan refreshes and plans.
+func (o *operator) plan() (*acctest.Plan, *review) {
+	r := o.newReview(o.goal)
+	r.isInState = o.resource.Exists()
+	r.isBounded = r.isInState && o.goal.copiesLike(o.applied)
+	r.isDrift = r.isBounded && slices.Equal(o.goal.demoted, o.applied.demoted)
+
+	o.terraform.Context = o.t.Context()
+	plan := o.terraform.Plan(o.resource, o.goal.values().With("on_interruption", string(o.onInterruption)))
+	r.shown = plan.Diagnostics
+	o.traceState("Plan of %+v with %+v: %q\n%s", o.goal, o.settings, plan.Action, plan.Diagnostics)
+	return plan, r
+}
+
+// applyPlan applies a saved plan, and returns its errors and warnings.
+func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.Duration) acctest.Diagnostics {
+	a := &apply{settings: o.settings, onInterruption: o.onInterruption, interruptAfter: interruptAfter, review: r}
+	o.beginBalance(a)
+
+	ctx, interrupt := context.WithCancel(o.t.Context())
+	defer interrupt()
+	if interruptAfter > 0 {
+		defer time.AfterFunc(interruptAfter, interrupt).Stop()
+	}
+
+	o.terraform.Context = ctx
+	said := o.terraform.ApplyPlan(plan)
+	if len(said.Errors()) == 0 {
+		o.applied = o.goal
+	}
+
+	o.traceState("Apply:\n%s", said)
+	o.endBalance(said)
+
+	if r.isSteady && len(said) == 0 {
+		time.Sleep(2 * time.Second)
+		if next, _ := o.plan(); next.Action != acctest.NoOp {
+			o.fail("a warning names what is left", next.Diagnostics)
+		}
+	}
+	return said
+}
