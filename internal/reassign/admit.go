@@ -114,6 +114,9 @@ func (l *loop) newAdmission(f facts, inProgress []*task) *admission {
 	a.waiting = slices.DeleteFunc(l.tasksIn(waiting), l.isMovedElsewhere)
 	for _, t := range a.waiting {
 		t.measureSize(f.LogDirs)
+		if len(t.Adding()) == 0 {
+			a.reserve(t.transfer()) // it ends at once, and may change the directory of a copy in the same request
+		}
 	}
 	for _, t := range inProgress {
 		t.measureSize(f.LogDirs)
