@@ -121,11 +121,15 @@ func (a *admission) mayGetRoom(t *task, now time.Time, aboveLimit, tooLarge *Sho
 		return true
 	}
 
-	// Other files come and go too, so a small rest is only worth the wait if the task depends on it.
+	// Other files come and go too, so a small rest is only worth the wait if it decides something.
 	const noise = 200 // half a percent of the volume
-	pending := a.deletions[id].pending(a.facts.LogDirs, id, now.Add(-a.settings.StallTimeout))
-	return pending > aboveLimit.volume.total/noise || tooLarge != nil && pending >= tooLarge.missing
+	pending := a.deletions[id].pending(a.facts.LogDirs, id, now.Add(-max(a.settings.StallTimeout, deletionTimeout)))
+	return pending > aboveLimit.volume.total/noise || pending >= aboveLimit.missing || tooLarge != nil && pending >= tooLarge.missing
 }
+
+// deletionTimeout is the least time for which a copy waits for deleted replicas, however short Settings.StallTimeout
+// is. It is twice the default delay of a broker.
+const deletionTimeout = 2 * time.Minute
 
 // deletions follows the space of the replicas that moves have taken off a broker. The broker stops listing
 // such a replica at once, and deletes its files after log.segment.delete.delay.ms, a minute by default.
