@@ -34,7 +34,7 @@ type listServer interface {
 
 // connect starts the provider. The environment variables configure it, as with an empty provider block.
 func connect(ctx context.Context, version string, warn func(text string)) (*cluster, error) {
-	server, ok := provider.NewServer(version)().(listServer)
+	server, ok := provider.NewCommandServer(version).(listServer)
 	if !ok {
 		return nil, errors.New("the provider has no list resources")
 	}

@@ -18,6 +18,7 @@ import (
 // It has not connected yet.
 func NewClient(ctx context.Context, warn func(text string)) (*kafkaapi.Client, error) {
 	p := newProvider("")
+	p.isCommand = true
 	var declared provider.SchemaResponse
 	p.Schema(ctx, provider.SchemaRequest{}, &declared)
 

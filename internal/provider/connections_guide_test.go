@@ -120,6 +120,21 @@ func (h *secured) connectsAsInTheGuide(t *testing.T) {
 	}
 }
 
+// The commands name the variable that is missing, because they cannot use an attribute.
+func (h *secured) namesVariablesInCommands(t *testing.T) {
+	w := h.guideWorkspace(t, h.guideLogins()[0])
+
+	for variable, remedy := range map[string]string{
+		"KAFKA_TLS_ENABLED":        "Set KAFKA_TLS_ENABLED=true.",
+		"KAFKA_TLS_CA_CERTIFICATE": "Set KAFKA_TLS_CA_CERTIFICATE to",
+		"KAFKA_SASL_MECHANISM":     "Set KAFKA_SASL_MECHANISM",
+	} {
+		for _, command := range []string{"status", "export"} {
+			w.Shell(`. ./env.sh; unset `+variable+`; "$PROVIDER" `+command).Exits(1).Says(remedy, unreadBlock)
+		}
+	}
+}
+
 // A user who has only a provider block learns why the commands do not connect.
 func TestAccCommandsSayThatTheyDoNotReadTheBlock(t *testing.T) {
 	clearEnvironment(t)

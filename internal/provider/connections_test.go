@@ -48,6 +48,7 @@ func TestConnections(t *testing.T) {
 	t.Run("errors", h.reportsErrors)
 	t.Run("terraform", h.connectsFromTerraform)
 	t.Run("guide", h.connectsAsInTheGuide)
+	t.Run("guide, commands", h.namesVariablesInCommands)
 	t.Run("one error", h.failsOnce)
 	t.Run("log", h.hidesSecrets)
 }

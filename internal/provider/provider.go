@@ -44,6 +44,8 @@ type kafkaProvider struct {
 	// run belongs to the last Configure. It has no client if Configure failed, or if a setting is not
 	// known yet.
 	run *runstate.Run
+	// isCommand is set for export and status, which have no provider block.
+	isCommand bool
 }
 
 // New returns the provider without the additions of NewServer.
@@ -102,7 +104,7 @@ func (p *kafkaProvider) Configure(ctx context.Context, req provider.ConfigureReq
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	run, client, diags := settingsOf(ctx, block{object: object, env: os.LookupEnv})
+	run, client, diags := settingsOf(ctx, block{object: object, env: os.LookupEnv, isCommand: p.isCommand})
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
 		return

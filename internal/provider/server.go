@@ -28,7 +28,18 @@ import (
 // the provider. Its memory would therefore grow with each resource of a plan. Only requests
 // that Terraform sends for each resource get a context that can be released.
 func NewServer(version string) func() tfprotov6.ProviderServer {
+	return newServer(newProvider(version))
+}
+
+// NewCommandServer is [NewServer] for a command, which has no provider block. Errors about the connection name
+// environment variables.
+func NewCommandServer(version string) tfprotov6.ProviderServer {
 	kafka := newProvider(version)
+	kafka.isCommand = true
+	return newServer(kafka)()
+}
+
+func newServer(kafka *kafkaProvider) func() tfprotov6.ProviderServer {
 	framework := providerserver.NewProtocol6(kafka)
 	return func() tfprotov6.ProviderServer {
 		all := framework().(frameworkServer) //nolint:forcetypeassert // every test would fail

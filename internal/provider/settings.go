@@ -182,6 +182,10 @@ func settingError(err error, b block) diag.Diagnostic {
 func (b block) settingName(attribute string) string {
 	enabled, mechanism := tlsBlock{b.nested(attrTLS)}.enabled(), b.value("sasl.mechanism")
 	switch {
+	case b.isCommand && attribute == "tls = {}":
+		return cmp.Or(enabled.variable, variableOf("tls.enabled")) + "=true"
+	case b.isCommand && isSingleAttribute(attribute) && !b.value(attribute).isSet():
+		return variableOf(attribute)
 	case attribute == attrBootstrapServers && !b.has(attribute) && !b.value(attribute).isSet():
 		return attribute + " or " + variableOf(attribute)
 	case attribute == "tls = {}" && !b.isTranslated() && acceptsOldTLSVariable(b):
@@ -199,6 +203,12 @@ func (b block) settingName(attribute string) string {
 	}
 	v := b.value(attribute)
 	return b.nameOf(attribute) + v.file() + v.trimNote()
+}
+
+// isSingleAttribute reports whether a setting of a failed connection is an attribute with a variable. The others
+// are groups of attributes, and variables such as ALL_PROXY.
+func isSingleAttribute(setting string) bool {
+	return setting != attrTLS && setting != attrSASL && setting == strings.ToLower(setting)
 }
 
 // nameOf returns the attribute or the variable to set for a setting. In the old style, a nested setting

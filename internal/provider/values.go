@@ -35,6 +35,8 @@ type block struct {
 	env       environment
 	// old is set by translate.
 	old translation
+	// isCommand is set in the provider block if the user can set only environment variables.
+	isCommand bool
 }
 
 // isTranslated reports whether the provider block is in the old style, and has been translated.
