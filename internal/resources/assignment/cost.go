@@ -71,7 +71,7 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 // changedListLines returns a line for each of the first partitions that change.
 func changedListLines(changes []placement.PartitionChange) (lines []string) {
 	for _, change := range changes[:min(len(changes), shownPartitions)] {
-		lines = append(lines, listLine(change.Partition, change.Before, change.After))
+		lines = append(lines, fmt.Sprintf("  %d: %s -> %s", change.Partition, display.IDs(change.Before), display.IDs(change.After)))
 	}
 	if more := len(changes) - shownPartitions; more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))
@@ -83,16 +83,13 @@ func changedListLines(changes []placement.PartitionChange) (lines []string) {
 func allListLines(held, wanted placement.Assignment) []string {
 	lines := []string{"All replicas after apply:"}
 	for partition, replicas := range wanted {
-		lines = append(lines, listLine(partition, held.Replicas(partition), replicas))
+		line := fmt.Sprintf("  %d: %s", partition, display.IDs(replicas))
+		if now := held.Replicas(partition); len(now) > 0 && !slices.Equal(now, replicas) {
+			line += fmt.Sprintf(" instead of %s", display.IDs(now))
+		}
+		lines = append(lines, line)
 	}
 	return lines
-}
-
-func listLine(partition int, before, after []int32) string {
-	if slices.Equal(before, after) {
-		return fmt.Sprintf("  %d: %s", partition, display.IDs(after))
-	}
-	return fmt.Sprintf("  %d: %s -> %s", partition, display.IDs(before), display.IDs(after))
 }
 
 // leftToCopy returns a sentence with the bytes that running reassignments still have to copy, or "" if none are known.
