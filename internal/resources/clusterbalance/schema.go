@@ -120,8 +120,8 @@ func capacityAttribute() schema.Attribute {
 		ElementType: types.Int64Type,
 		Optional:    true,
 		MarkdownDescription: "Bytes that each broker can store, keyed by broker ID. Brokers are filled to the same share of " +
-			"their capacity. List every broker that may get replicas. Default: the total size of the volumes of a broker's " +
-			"log directories, if all brokers report it (Kafka 3.3 or later). Otherwise, brokers get equal bytes.",
+			"their capacity, and lead in proportion to it. List every broker that may get replicas. Default: equal leaders, " +
+			"and bytes by the size of a broker's volumes if all brokers report it (Kafka 3.3 or later). Otherwise, equal bytes.",
 	}
 }
 
