@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package clusterbalance
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestBoundCutsTheWork(t *testing.T) {
+	racks := map[int32]string{1: "", 2: "", 3: ""}
+	w := onBrokers(3, 6, []int32{1, 2}, []int32{1, 2}).decide(t, demoting(1))
+	if w.bytesToCopy() != 8*gib {
+		t.Fatalf("The work has %d bytes", w.bytesToCopy())
+	}
+
+	for name, c := range map[string]struct {
+		bound
+		bytes int64
+		says  string
+	}{
+		"no refresh":        {bound{}, 8 * gib, ""},
+		"another goal":      {bound{&reviewed{Racks: racks}, false}, 8 * gib, ""},
+		"grown by a fifth":  {bound{&reviewed{Bytes: 6.5 * gib, Racks: racks}, true}, 8 * gib, ""},
+		"grown by a third":  {bound{&reviewed{Bytes: 6 * gib, Racks: racks}, true}, 6 * gib, "at most 7.5 GiB"},
+		"no copy":           {bound{&reviewed{Racks: racks}, true}, 0, "no data to copy"},
+		"a broker has come": {bound{&reviewed{Racks: map[int32]string{1: "", 2: ""}}, false}, 0, "broker 3 joined"},
+		"another rack":      {bound{&reviewed{Bytes: 8 * gib, Racks: map[int32]string{1: "", 2: "a", 3: ""}}, true}, 0, "broker 2"},
+	} {
+		part, reason, err := c.cut(w)
+		if err != nil || part.bytesToCopy() != c.bytes || (reason == "") != (c.says == "") || !strings.Contains(reason, c.says) {
+			t.Errorf("%s: %d bytes, %q, %v", name, part.bytesToCopy(), reason, err)
+		}
+		if leaders := part.loads()[0].after.Leaders; leaders > 0 {
+			t.Errorf("%s: the demoted broker leads %d partitions", name, leaders)
+		}
+	}
+}
+
+func TestPlanSaysWhatLimitsTheApply(t *testing.T) {
+	limited := defaults()
+	limited.MaxBytes = gib
+	some := bound{&reviewed{Bytes: 4 * gib}, true}
+
+	for want, got := range map[string]string{
+		"Nothing limits the bytes that it copies, because this is the first apply": bound{}.text(defaults(), true, false),
+		"Only max_bytes (1.0 GiB) limits":                                          bound{}.text(limited, true, false),
+		"because this plan has no refresh":                                         bound{}.text(defaults(), false, false),
+		"because the goal has changed":                                             bound{&reviewed{}, false}.text(defaults(), false, true),
+		"It copies at most 5.0 GiB.":                                               some.text(defaults(), false, true),
+		"It copies at most 1.0 GiB.":                                               some.text(limited, false, true),
+		"It copies no data.":                                                       bound{&reviewed{}, true}.text(defaults(), false, true),
+		"the last one sets the limit: the apply copies at most 5.0 GiB":            some.text(defaults(), false, false),
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
+}
