@@ -28,6 +28,9 @@ type report struct {
 	UnneededThrottles *throttle.Unneeded   `json:"unneeded_throttles"`
 	AllTopicsVisible  bool                 `json:"all_topics_visible"`
 	Warnings          []string             `json:"warnings"`
+
+	// showsTraffic: the command measures write rates.
+	showsTraffic bool
 }
 
 type broker struct {
@@ -37,6 +40,9 @@ type broker struct {
 	Replicas  int    `json:"replica_count"`
 	Leaders   int    `json:"leader_count"`
 	SizeBytes *int64 `json:"size_bytes"`
+	// BytesIn and LeaderBytesIn are per second. Only -watch measures them, from its second reading on.
+	BytesIn       *int64 `json:"bytes_in_per_second"`
+	LeaderBytesIn *int64 `json:"leader_bytes_in_per_second"`
 	// LogDirs is nil if the broker did not describe them.
 	LogDirs []logDir `json:"log_dirs"`
 }
@@ -64,6 +70,8 @@ const (
 type reader struct {
 	kafka *kafkaapi.Client
 	meter overview.Meter
+	// traffic is nil unless the command repeats its readings.
+	traffic *overview.TrafficMeter
 	// hidden is why topics may be missing. A denied request is not repeated, because brokers log each one.
 	hidden error
 }
@@ -89,6 +97,10 @@ func (from *reader) read(ctx context.Context) (report, error) {
 		r.warn("Sizes are missing", b.Err)
 	}
 
+	if from.traffic != nil {
+		from.measureTraffic(ctx, s, &r)
+	}
+
 	if !errors.Is(from.hidden, kafkaapi.ErrNotAuthorized) {
 		from.hidden = from.kafka.CheckDescribesAllTopics(ctx, s.UnlistedTopics())
 	}
@@ -103,6 +115,25 @@ func (from *reader) read(ctx context.Context) (report, error) {
 		r.warn("Not all throttles were checked", err)
 	}
 	return r, ctx.Err()
+}
+
+// offsetsTimeout limits the wait for a broker that hangs. Without its offsets, the sizes alone give the rates.
+const offsetsTimeout = 2 * time.Second
+
+// measureTraffic adds the write rates of the brokers that respond.
+func (from *reader) measureTraffic(ctx context.Context, s overview.Snapshot, r *report) {
+	ctx, cancel := context.WithTimeout(ctx, offsetsTimeout)
+	defer cancel()
+	from.traffic.Record(s, from.kafka.LogRanges(ctx, s.Topics))
+	r.showsTraffic = true
+
+	traffic := from.traffic.Traffic()
+	rates := traffic.ByBroker(s.Topics)
+	for i, b := range r.Brokers {
+		if traffic != nil && b.SizeBytes != nil {
+			r.Brokers[i].BytesIn, r.Brokers[i].LeaderBytesIn = new(int64(rates[b.ID].In)), new(int64(rates[b.ID].AsLeader))
+		}
+	}
 }
 
 // warn adds a warning if there is an error. Errors that several brokers return appear once.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
 )
 
@@ -78,7 +79,7 @@ func errorText(s screen, err error) string {
 func (c *command) parse(args []string) error {
 	flags := flag.NewFlagSet("status", flag.ContinueOnError)
 	flags.SetOutput(io.Discard) // it would print the usage after each error
-	flags.BoolVar(&c.watch, "watch", false, "repeat every 2 seconds, and show the rate and the time left")
+	flags.BoolVar(&c.watch, "watch", false, "repeat every 2 seconds, and show write rates, the copy rate and the time left")
 	flags.BoolVar(&c.json, "json", false, "print JSON, with -watch one line for each reading")
 
 	switch err := flags.Parse(args); {
@@ -105,6 +106,9 @@ func (c *command) run(ctx context.Context) error {
 	defer func() { _ = kafka.Close() }()
 
 	from := &reader{kafka: kafka}
+	if c.watch {
+		from.traffic = &overview.TrafficMeter{}
+	}
 	first, err := from.read(ctx)
 	if errors.Is(err, kafkaapi.ErrConnect) {
 		return loginError{err}

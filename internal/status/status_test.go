@@ -74,6 +74,16 @@ func TestTextInAPipe(t *testing.T) {
 	}
 }
 
+func TestWriteRatesFit80Columns(t *testing.T) {
+	r := crowded()
+	r.showsTraffic, r.Brokers[0].BytesIn, r.Brokers[0].LeaderBytesIn = true, new(int64(1000<<20)), new(int64(300<<20))
+
+	output := r.text(screenOf(&bytes.Buffer{}))
+	if !strings.Contains(output, "1001  1000 MiB/s  ########  300 MiB/s  ########\n") || text.LongestLineLen(output) > 80 {
+		t.Errorf("The output is:\n%s", output)
+	}
+}
+
 func TestStatesOfBrokers(t *testing.T) {
 	s := overview.Snapshot{
 		Brokers: []kafkaapi.Broker{{ID: 1}, {ID: 2}, {ID: 3}, {ID: 4}, {ID: 5, Fenced: true}},

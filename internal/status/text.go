@@ -27,7 +27,7 @@ const (
 // text returns the report. The summary and the reassignments are first, because -watch cuts off lines below the window.
 func (r report) text(s screen) string {
 	sections := []string{
-		r.summary(s), r.moveTable(s), r.underReplicatedTable(s), r.brokerTable(s), r.diskTable(s), r.throttleTable(s),
+		r.summary(s), r.moveTable(s), r.underReplicatedTable(s), r.brokerTable(s), r.trafficTable(s), r.diskTable(s), r.throttleTable(s),
 	}
 	return strings.Join(slices.DeleteFunc(sections, func(text string) bool { return text == "" }), "\n")
 }
@@ -86,6 +86,33 @@ func (r report) brokerTable(s screen) string {
 		{"BROKER", number}, {"RACK", name}, {"STATE", label}, {"REPLICAS", number},
 		{"SIZE", number}, {"", label}, {"FULL", number}, {"LEADERS", number}, {"", label},
 	}, rows)
+}
+
+// trafficTable has the bytes that each broker writes per second, in all and as a leader.
+func (r report) trafficTable(s screen) string {
+	if !r.showsTraffic {
+		return ""
+	}
+
+	var mostIn, mostAsLeader int64
+	for _, b := range r.Brokers {
+		if b.BytesIn != nil {
+			mostIn, mostAsLeader = max(mostIn, *b.BytesIn), max(mostAsLeader, *b.LeaderBytesIn)
+		}
+	}
+
+	var rows [][]string
+	for _, b := range r.Brokers {
+		row := []string{fmt.Sprint(b.ID), "?", "", "?", ""}
+		if b.BytesIn != nil {
+			row = []string{
+				fmt.Sprint(b.ID), display.Bytes(*b.BytesIn) + "/s", s.bar(*b.BytesIn, mostIn),
+				display.Bytes(*b.LeaderBytesIn) + "/s", s.bar(*b.LeaderBytesIn, mostAsLeader),
+			}
+		}
+		rows = append(rows, row)
+	}
+	return s.table([]column{{"BROKER", number}, {"BYTES IN", number}, {"", label}, {"AS LEADER", number}, {"", label}}, rows)
 }
 
 // fullest returns how full the broker's fullest disk is, or nil if that is unknown.

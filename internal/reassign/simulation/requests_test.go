@@ -319,3 +319,8 @@ func (c *cluster) alter(a kafkaapi.Alteration) {
 	}
 	c.configs[a.Entity].add(time.Now(), configs)
 }
+
+// LogRanges returns no offsets. The logs of the model never shrink, so their sizes show the write rates.
+func (c *cluster) LogRanges(context.Context, []kafkaapi.TopicDescription) map[kafkaapi.Replica]kafkaapi.LogRange {
+	return nil
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -41,7 +42,10 @@ type applying struct {
 	copied int64
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
 	cutBy string
-	diags diag.Diagnostics
+	// traffic is measured once, before the first copy.
+	traffic     overview.Traffic
+	hasMeasured bool
+	diags       diag.Diagnostics
 }
 
 // balance moves replicas until the goal, max_bytes or the bound is reached, and then elects the leaders. It decides
@@ -62,10 +66,13 @@ func (a *applying) balance(ctx context.Context) {
 
 	for round := 0; w != nil && round < maxRounds; round++ {
 		part := a.nextPart(w)
-		if part == nil || !a.mayMove(ctx, part) {
+		if part == nil {
 			break
 		}
-		if a.move(ctx, part); ctx.Err() != nil && a.diags.HasError() {
+		if a.diags.Append(a.obstacles(ctx, part)...); a.diags.HasError() {
+			break
+		}
+		if a.move(ctx, a.withTraffic(ctx, part)); ctx.Err() != nil && a.diags.HasError() {
 			return
 		}
 		w = a.decide(ctx)
@@ -119,17 +126,17 @@ func (a *applying) nextPart(w *work) *work {
 	return part
 }
 
-// mayMove reports whether a plan would accept the moves of a round. They can differ from those of the plan, so
-// fail_on_risks holds for them as well.
-func (a *applying) mayMove(ctx context.Context, w *work) bool {
-	a.diags.Append(w.fullDisks()...)
+// obstacles returns the errors that a plan would have for the moves of a round. These can differ from the planned
+// ones, so fail_on_risks holds for them as well.
+func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
+	diags := w.fullDisks()
 	for _, finding := range w.risks(ctx, a.run) {
 		if a.run.Risks.Fails(finding) {
-			a.diags.AddError(finding.Summary, finding.Detail+
+			diags.AddError(finding.Summary, finding.Detail+
 				"\n\nfail_on_risks stops the moves that this apply has computed. Plan again.\n\nRisk: "+finding.ID())
 		}
 	}
-	return !a.diags.HasError()
+	return diags
 }
 
 // move makes the moves of a round.

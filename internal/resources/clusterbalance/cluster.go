@@ -5,12 +5,12 @@ package clusterbalance
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
@@ -25,8 +25,8 @@ type cluster struct {
 	health kafkaapi.Health
 	dirs   reassign.LogDirs
 	racks  reassign.Racks
-	// registered are the brokers that the cluster lists, also those that are down and have no replica.
-	registered []kafkaapi.Broker
+	// snapshot also has the brokers that are down and have no replica, if the cluster lists them.
+	snapshot overview.Snapshot
 	// cancellations are the reassignments that count as cancelled, in order of their topics.
 	cancellations []cancellation
 	// completion says which replicas a reassignment waits for.
@@ -81,15 +81,9 @@ type partition struct {
 
 func (p *partition) String() string { return p.id().String() }
 
-// partitionID identifies a partition in all readings.
-type partitionID struct {
-	topic  string
-	number int32
+func (p *partition) id() overview.PartitionID {
+	return overview.PartitionID{Topic: p.topic.Name, Number: p.Partition}
 }
-
-func (id partitionID) String() string { return fmt.Sprintf("%s-%d", id.topic, id.number) }
-
-func (p *partition) id() partitionID { return partitionID{p.topic.Name, p.Partition} }
 
 // moveTo returns the reassignment that ends with these replicas.
 func (p *partition) moveTo(next []int32) reassign.Move {
@@ -111,7 +105,7 @@ func (p *partition) isOn(ids []int32) bool {
 
 func newCluster(r reading, keep configset.Globs) *cluster {
 	c := &cluster{brokers: map[int32]*broker{}, health: kafkaapi.NewHealth(r.Brokers, r.LogDirs), elects: r.elects}
-	c.dirs, c.racks, c.registered = reassign.LogDirsOf(r.LogDirs), reassign.RacksOf(r.Brokers), r.Brokers
+	c.dirs, c.racks, c.snapshot = reassign.LogDirsOf(r.LogDirs), reassign.RacksOf(r.Brokers), r.Snapshot
 	c.completion = reassign.CompletionOf(kafkaapi.TopicState{Awaited: r.awaited})
 	for _, b := range r.Brokers {
 		c.brokers[b.ID] = newBroker(b, r.LogDirs)

@@ -101,6 +101,11 @@ func (w *work) plannerTopics() map[string]placement.Topic {
 		for i, p := range t.partitions {
 			input.Assignment = append(input.Assignment, p.target)
 			input.Sizes = append(input.Sizes, p.size)
+			if rate, isKnown := w.goal.traffic[p.id()]; isKnown {
+				input.Rates = append(input.Rates, rate)
+			} else if w.goal.traffic != nil {
+				input.Rates = append(input.Rates, -1)
+			}
 			if w.holds[p] != notHeld {
 				input.Moving = append(input.Moving, i)
 			}

@@ -12,6 +12,7 @@
 //	space.go       the moves that fit on the disks
 //	purposes.go    the reason for each copy
 //	running.go     the reassignments in progress: its own, those of other tools, and those to cancel
+//	traffic.go     the write rates, by which an apply chooses among the moves
 //	bound.go       the most that an apply may do after its plan
 //	holds.go       the partitions that cannot move now
 //	shortfalls.go  the parts of the goal that are not reached, with their reasons

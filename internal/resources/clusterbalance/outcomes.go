@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
@@ -98,7 +99,7 @@ func (all outcomes) addRunning(moving map[string][]int32) {
 	for _, o := range all {
 		for _, move := range o.job.Moves {
 			if slices.Contains(o.InFlight, move.Partition) {
-				moving[partitionID{o.job.Topic, move.Partition}.String()] = move.To
+				moving[overview.PartitionID{Topic: o.job.Topic, Number: move.Partition}.String()] = move.To
 			}
 		}
 	}

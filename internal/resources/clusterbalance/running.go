@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
@@ -26,7 +27,7 @@ type earlier struct {
 // recognize marks the reassignments in progress that an earlier apply of the balance has begun.
 func (e earlier) recognize(ctx context.Context, kafka throttle.Kafka, c *cluster, g goal) {
 	var moves []reassign.Move
-	doubtful := map[partitionID]*partition{}
+	doubtful := map[overview.PartitionID]*partition{}
 	for p := range c.partitions {
 		if !p.isMoving || p.topic.isKept {
 			continue
@@ -37,7 +38,7 @@ func (e earlier) recognize(ctx context.Context, kafka throttle.Kafka, c *cluster
 	}
 
 	for _, move := range throttle.FindOwn(ctx, kafka, moves, e.throttle, e.rates) {
-		doubtful[partitionID{move.Topic, move.Partition}].isOwn = true
+		doubtful[overview.PartitionID{Topic: move.Topic, Number: move.Partition}].isOwn = true
 	}
 }
 

@@ -23,6 +23,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
@@ -163,6 +164,8 @@ type goal struct {
 	placement.Options
 	toEmpty []int32
 	keep    configset.Globs
+	// traffic chooses among the moves of an apply. A refresh and a plan have none.
+	traffic overview.Traffic
 }
 
 // isKnown reports whether all attributes of the goal are known.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 )
@@ -119,10 +120,10 @@ func addGains(gains map[int32]int64, from, to []int32, size int64) {
 
 // dropStuckMoves removes the optional moves that do not fit, and reports whether there was one.
 func (w *work) dropStuckMoves() bool {
-	stuck := map[partitionID]bool{}
+	stuck := map[overview.PartitionID]bool{}
 	for _, t := range w.preview.Stuck {
 		if t.Ceiling == reassign.UpToLimit {
-			stuck[partitionID{t.Topic, t.Partition}] = true
+			stuck[overview.PartitionID{Topic: t.Topic, Number: t.Partition}] = true
 		}
 	}
 

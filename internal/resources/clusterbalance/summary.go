@@ -240,7 +240,7 @@ func (w *work) absentBrokers() []int32 {
 	slices.Sort(named)
 
 	return slices.DeleteFunc(slices.Compact(named), func(id int32) bool {
-		return w.brokers[id] != nil || slices.ContainsFunc(w.registered, func(b kafkaapi.Broker) bool { return b.ID == id })
+		return w.brokers[id] != nil || slices.ContainsFunc(w.snapshot.Brokers, func(b kafkaapi.Broker) bool { return b.ID == id })
 	})
 }
 
