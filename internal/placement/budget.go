@@ -13,6 +13,7 @@ import (
 // A portion has to end the work, repair a partition, or lead to a more even cluster within a few
 // calls. None of these can happen without end.
 func (r *rebalancer) nextPortion(current, goal Assignment, repairs []repair) Assignment {
+	// The second half of an exchange follows in the next call or soon after. Each call costs a search.
 	const calls = 10
 
 	next := r.withinBudget(current, goal, repairs)

@@ -130,9 +130,9 @@ type byteMover struct {
 }
 
 func (m byteMover) run() {
-	m.bytes.level(m.aim, func(from, to int) bool {
+	m.bytes.level(m.aim, m.skippingRepeats(func(from, to int) bool {
 		return m.room(to) > 0 && (m.moveOne(from, to) || m.exchangeTwo(from, to))
-	})
+	}))
 }
 
 // moveOne moves one replica. If several have to move to even out the numbers of replicas, it takes
@@ -144,8 +144,9 @@ func (m byteMover) moveOne(from, to int) bool {
 
 	moves := max(math.Floor(m.replicas.levelling(from, to)), 1)
 	ideal := min(m.bytes.needed(from, to, m.aim), m.bytes.levelling(from, to)/moves)
-	fitting := m.facts.between(m.movable[from], 0, min(m.most(from, to), float64(m.room(to))))
-	candidates := m.facts.nearest(fitting, ideal)
+	most := min(m.most(from, to), float64(m.room(to)))
+	fitting := m.facts.between(m.movable[from], 0, most)
+	candidates := m.facts.nearestOf(fitting, m.facts.between(m.movableTo(from, to), 0, most), ideal)
 	if m.slack == noSlack { // A perfect spread is not worth a detour, a size that fits badly, or a long search.
 		if !m.bytes.areOpposite(from, to) {
 			return false
@@ -172,7 +173,8 @@ func (m byteMover) exchangeTwo(from, to int) bool {
 
 	large, small, ok := m.facts.find(exchange{
 		larges:     m.facts.between(m.movable[from], 0, float64(m.room(to))),
-		smalls:     m.movable[to],
+		possible:   m.facts.between(m.movableTo(from, to), 0, float64(m.room(to))),
+		smalls:     m.movableTo(to, from),
 		ideal:      m.bytes.needed(from, to, m.aim),
 		most:       m.most(from, to),
 		ratio:      m.exchangeRatio,
@@ -196,7 +198,9 @@ func (m byteMover) exchangeTwo(from, to int) bool {
 func (m byteMover) most(from, to int) float64 {
 	levelling := m.bytes.levelling(from, to)
 	room := (m.bytes.offset(from, 0) - m.bytes.offset(to, 0)) * m.bytes.target[to]
-	overshoot := 0.95 * min(2*levelling, room)
+	// At the full amount, the two brokers would only swap places, and the next transfer could undo it.
+	const margin = 0.95
+	overshoot := margin * min(2*levelling, room)
 	if !m.anyOvershoot {
 		overshoot = min(overshoot, m.facts.precision()*min(m.bytes.target[from], m.bytes.target[to]))
 	}

@@ -7,6 +7,7 @@ import "iter"
 // withEvenCounts returns a copy whose numbers of replicas and leaders are clear of the edge of the
 // tolerance, if small replicas are enough for that. It is for a plan that copies bytes anyway.
 func (l *layout) withEvenCounts(copied int64) *layout {
+	// Counts are no goal of their own, so they may add only a little to the copies.
 	const percentForReplicas = 3
 
 	l = l.clone()
@@ -50,7 +51,7 @@ func (r *rebalancer) withEmptyPartitionsSpread(current, goal Assignment) Assignm
 // evenReplicas moves the smallest replicas in place, until the counts are within the aim or the
 // allowance of bytes is spent.
 func (l *layout) evenReplicas(aim float64, allowance int64) {
-	l.replicas.level(aim, func(from, to int) bool {
+	l.replicas.level(aim, l.skippingRepeats(func(from, to int) bool {
 		if l.wasFull[to] || l.replicas.levelling(from, to) < 1 || !l.replicas.areOpposite(from, to) {
 			return false
 		}
@@ -63,7 +64,7 @@ func (l *layout) evenReplicas(aim float64, allowance int64) {
 			allowance -= l.facts.bytes(p)
 		}
 		return ok
-	})
+	}))
 }
 
 // smallest returns the first of the ascending partitions that a broker can take. It prefers one of up to
@@ -85,6 +86,7 @@ func (l *layout) smallest(partitions iter.Seq[int], to, slack int, can func(p in
 }
 
 // keepsBytes reports whether a move leaves the bytes of two brokers almost as even as a balance does.
+// A balance ends just inside its aim, so without half an aim more, hardly any replica could move.
 func (l *layout) keepsBytes(p, from, to int) bool {
 	return l.bytes.staysWithin(from, to, l.facts.bytes(p), 1.5*l.facts.fineAim())
 }

@@ -7,10 +7,12 @@
 //
 //   - target.go: [Assignment], [Broker], [Target] (the requirements), and the errors.
 //   - change.go: [Change], [Spread], [Rebalance] and [ReplaceBroker] compute an assignment.
-//   - rebalancecluster.go: [RebalanceCluster], for all topics at once. Its steps are in the files
-//     named below. partitions.go joins the topics and says which may change, loads.go counts
-//     ([Loads]), gauge.go compares loads with their targets, and layout.go has the replicas that move.
-//   - plan.go: [PlanCluster] adds the cost and each [Shortfall] (shortfall.go). explain.go finds
+//   - rebalancecluster.go: [RebalanceCluster], for all topics at once. steps.go runs the steps
+//     below. partitions.go joins the topics and says which may change, loads.go counts
+//     ([Loads]), gauge.go compares loads with their targets, level.go picks the pairs of brokers to
+//     level, layout.go has the replicas that move, search.go finds one by its size, and room.go says
+//     whether it fits.
+//   - plan.go: [PlanCluster] adds each [Shortfall] (shortfall.go). explain.go finds
 //     the reasons.
 //   - check.go: [Check], [CheckReplicas] and [CheckChange] return the problems of an assignment,
 //     [CostOf] the copies that a change needs.
@@ -74,6 +76,11 @@
 // size. RebalanceCluster weighs them with their bytes. That is a bin-packing problem, for which it
 // uses a greedy method. Each broker that accepts replicas has a share, by its capacity or equal to
 // the others. The share applies to bytes, replicas and leaders, of the cluster and of each topic.
+// A broker without the [Room] for its share has a smaller one, and the others divide the rest.
+//
+// The steps work on four types. A rebalancer has the facts that no step changes. A layout has the
+// brokers of each partition, and a leadership the order of the lists. A gauge has one kind of load
+// and its targets.
 //
 //  1. Replicas that cannot stay move, the largest first, each to a broker with room (repair.go).
 //  2. If the bytes are outside the tolerance, replicas move from the fullest broker to the emptiest
@@ -86,10 +93,15 @@
 //  4. If the result copies more than MaxBytes, only a part of it is taken (budget.go).
 //  5. The order of the lists takes the leaders from demoted brokers, spreads those of each topic,
 //     and evens their numbers and then their bytes (leaderorder.go, with the chains of leaders.go).
+//  6. If the call has work by now, empty partitions even out the counts (counts.go, only with
+//     NegligibleBytes).
+//  7. If the call has work and knows rates, busy replicas move for a few more copies (ratemoves.go),
+//     and busy partitions get other leaders (rateleaders.go).
 //
 // Steps 2, 3 and 5 each repeat until they find no clearly better result, and none undoes an earlier
 // one. Steps 2 and 3 do not depend on the order of the lists or on demotions. A second call therefore
-// changes nothing, and a demotion copies nothing.
+// changes nothing, and a demotion copies nothing. Steps 6 and 7 end with another run of the earlier
+// ones, so that a call without rates finds no work either.
 //
 // # Guarantees of RebalanceCluster
 //
@@ -100,13 +112,16 @@
 //     limit holds for leaders. Only racks, the tolerance and the brokers of the replicas come first.
 //   - A list stays as it is if its topic is kept or if it is moving. A list with a cordoned broker
 //     changes only to empty a broker, and then loses the cordoned one too.
+//   - No broker gains more than Room.ToLimit, except by replicas that have to leave another broker.
+//   - Room, NegligibleBytes, AvoidWithoutRack and rates move no replica in a cluster that has no
+//     work without them. Rates raise the copied bytes by at most a fifth.
 //   - Each change is [Safe], and its preferred leader is healthy.
 //
 // # Racks
 //
 // All brokers without a rack count as one rack. If no broker has a rack, there is one rack, which
 // restricts nothing. A broker that only the current assignment names may be in any rack, so no replica
-// moves because of it.
+// moves because of it. With Options.AvoidWithoutRack, brokers without a rack get no new replicas.
 //
 // # Complexity
 //

@@ -3,7 +3,6 @@
 package placement
 
 import (
-	"cmp"
 	"math"
 	"slices"
 )
@@ -234,38 +233,3 @@ func (g gauge) needed(from, to int, aim float64) float64 {
 	}
 	return amount
 }
-
-// level calls transfer for pairs of brokers, those with the largest difference first, until all are
-// within the aim or no transfer is possible. transfer reports whether it has made the two more even.
-func (g gauge) level(aim float64, transfer func(from, to int) bool) {
-	n, order := len(g.load), slices.Clone(g.brokers)
-	offsets, failed := make([]float64, n), make([]bool, n*n)
-	next := func() bool {
-		for _, b := range order {
-			offsets[b] = g.offset(b, 0)
-		}
-		slices.SortFunc(order, func(x, y int) int { return cmp.Or(cmp.Compare(offsets[x], offsets[y]), x-y) })
-
-		for _, from := range slices.Backward(order) {
-			for _, to := range order {
-				if offsets[from]-offsets[to] <= min(aim, minGap) || offsets[from] <= aim && offsets[to] >= -aim {
-					break
-				}
-				if !failed[from*n+to] && transfer(from, to) {
-					return true
-				}
-				failed[from*n+to] = true
-			}
-		}
-		return false
-	}
-
-	for next() {
-		for next() {
-		}
-		clear(failed) // other transfers may have made one possible
-	}
-}
-
-// minGap is a difference between two offsets that is not worth a transfer.
-const minGap = 0.01

@@ -3,10 +3,8 @@
 package placement
 
 import (
-	"iter"
 	"math"
 	"slices"
-	"sort"
 )
 
 // layout is an assignment whose replicas move, with the loads of the brokers. The order of a list
@@ -18,6 +16,12 @@ type layout struct {
 	counts          topicCounts // the replicas of each topic on each broker
 	topicTotals     []int64     // the replicas of each topic that the open brokers share
 	movable         []bySize    // the partitions of each broker that are not pinned
+	// crossing has, by broker and by another rack, the movable partitions that may go to that rack. An
+	// entry is made when a search first needs it.
+	crossing []map[int]bySize
+	// changedAt is, for each broker, the number of moves when one of its lists last changed.
+	changedAt []int32
+	moves     int32
 
 	ceiling []int64 // the most bytes of each broker
 	shares  shares  // those of the open brokers, within the ceilings
@@ -33,6 +37,8 @@ func (r *rebalancer) newLayout(a Assignment) *layout {
 		counts:      r.newTopicCounts(),
 		topicTotals: make([]int64, len(r.names)),
 		movable:     make([]bySize, len(r.ids)),
+		crossing:    make([]map[int]bySize, len(r.ids)),
+		changedAt:   make([]int32, len(r.ids)),
 	}
 
 	replicas := make([]int64, len(r.ids))
@@ -71,6 +77,7 @@ func (r *rebalancer) newLayout(a Assignment) *layout {
 func (l *layout) clone() *layout {
 	c := *l
 	c.lists, c.bytes, c.replicas, c.counts = l.lists.Clone(), l.bytes.clone(), l.replicas.clone(), l.counts.clone()
+	c.crossing, c.changedAt = make([]map[int]bySize, len(l.crossing)), slices.Clone(l.changedAt)
 	c.movable = make([]bySize, len(l.movable))
 	for b, partitions := range l.movable {
 		c.movable[b] = slices.Clone(partitions)
@@ -87,11 +94,72 @@ func (l *layout) count(p, broker int, n int32) {
 
 // move moves a replica of a movable partition.
 func (l *layout) move(p, from, to int) {
+	l.updateCrossing(p, (*bySize).remove)
 	l.lists[p][slices.Index(l.lists[p], int32(from))] = int32(to)
+	l.updateCrossing(p, (*bySize).insert)
+
 	l.count(p, from, -1)
 	l.count(p, to, 1)
 	l.movable[from].remove(p)
 	l.movable[to].insert(p)
+
+	l.moves++
+	l.changedAt[from] = l.moves
+	for _, b := range l.lists[p] {
+		l.changedAt[b] = l.moves
+	}
+}
+
+// updateCrossing inserts a partition into the entries of crossing that its list allows, or removes it.
+func (l *layout) updateCrossing(p int, update func(*bySize, int)) {
+	for _, b := range l.lists[p] {
+		for rack, partitions := range l.crossing[b] {
+			if l.facts.canCross(l.lists[p], int(b), rack) {
+				update(&partitions, p)
+				l.crossing[b][rack] = partitions
+			}
+		}
+	}
+}
+
+// movableTo returns the movable partitions of a broker, without most of those that the racks keep from
+// another broker. If racks differ in size, these are nearly all, and each search would try them again.
+func (l *layout) movableTo(from, to int) bySize {
+	rack := l.facts.rack[to]
+	if rack == l.facts.rack[from] {
+		return l.movable[from]
+	}
+
+	partitions, ok := l.crossing[from][rack]
+	if !ok {
+		for _, p := range l.movable[from] {
+			if l.facts.canCross(l.lists[p], from, rack) {
+				partitions = append(partitions, p)
+			}
+		}
+		if l.crossing[from] == nil {
+			l.crossing[from] = map[int]bySize{}
+		}
+		l.crossing[from][rack] = partitions
+	}
+	return partitions
+}
+
+// skippingRepeats returns a transfer that fails at once for two brokers if it has failed for them, and
+// their lists have not changed since.
+func (l *layout) skippingRepeats(transfer func(from, to int) bool) func(from, to int) bool {
+	n := len(l.facts.ids)
+	failedAt := slices.Repeat([]int32{-1}, n*n)
+	return func(from, to int) bool {
+		if failedAt[from*n+to] >= max(l.changedAt[from], l.changedAt[to]) {
+			return false
+		}
+		if transfer(from, to) {
+			return true
+		}
+		failedAt[from*n+to] = l.moves
+		return false
+	}
 }
 
 // aboveShare returns by how many replicas a broker exceeds its share of a topic, rounded up.
@@ -112,101 +180,3 @@ const (
 	usualSlack = 1
 	anySlack   = math.MaxInt32
 )
-
-// bySize lists partitions in ascending order, which is also the order of their sizes.
-type bySize []int32
-
-func (s *bySize) insert(p int) {
-	at, _ := slices.BinarySearch(*s, int32(p))
-	*s = slices.Insert(*s, at, int32(p))
-}
-
-func (s *bySize) remove(p int) {
-	at, _ := slices.BinarySearch(*s, int32(p))
-	*s = slices.Delete(*s, at, at+1)
-}
-
-// between returns the partitions that are larger than least, and not larger than most.
-func (r *rebalancer) between(s bySize, least, most float64) bySize {
-	s = s[r.firstAbove(s, least):]
-	return s[:r.firstAbove(s, most)]
-}
-
-func (r *rebalancer) firstAbove(s bySize, size float64) int {
-	return sort.Search(len(s), func(i int) bool { return float64(r.sizes[s[i]]) > size })
-}
-
-// nearest returns the partitions in the order of the factor by which their size differs from the ideal.
-// Of a long list it first returns a sample, because earlier moves have used up the nearest ones.
-func (r *rebalancer) nearest(s bySize, ideal float64) iter.Seq[int] {
-	return func(yield func(int) bool) {
-		if len(s) < longList || r.outwards(s, ideal, sampleGrowth, yield) {
-			r.outwards(s, ideal, 0, yield)
-		}
-	}
-}
-
-// someNearest is like nearest, but returns only the sample of a long list.
-func (r *rebalancer) someNearest(s bySize, ideal float64) iter.Seq[int] {
-	if len(s) < longList {
-		return r.nearest(s, ideal)
-	}
-	return func(yield func(int) bool) { r.outwards(s, ideal, sampleGrowth, yield) }
-}
-
-const (
-	longList     = 256
-	sampleGrowth = 0.1
-)
-
-// outwards yields partitions on both sides of the ideal size. Its steps grow by a fraction of the
-// distance. It reports whether it has reached both ends.
-func (r *rebalancer) outwards(s bySize, ideal, growth float64, yield func(int) bool) bool {
-	start := r.firstAbove(s, ideal)
-	step := func(at int) int { return 1 + int(growth*math.Abs(float64(at-start))) }
-	for below, above := start-1, start; below >= 0 || above < len(s); {
-		var p int32
-		if below < 0 || above < len(s) && float64(r.sizes[s[above]])*float64(r.sizes[s[below]]) < ideal*ideal {
-			p, above = s[above], above+step(above)
-		} else {
-			p, below = s[below], below-step(below)
-		}
-		if !yield(int(p)) {
-			return false
-		}
-	}
-	return true
-}
-
-// exchange is the search for a large partition of one broker and a small one of another.
-type exchange struct {
-	larges, smalls bySize
-	// ideal and most are differences of the two sizes.
-	ideal, most float64
-	// ratio is the factor that the large size must exceed the small one by.
-	ratio      float64
-	allowSmall func(small int) bool
-	allowLarge func(large, small int) bool
-}
-
-// find returns the smallest partition that has a partner, and the partner that fits it best.
-func (r *rebalancer) find(e exchange) (large, small int, ok bool) {
-	rejected := 0.0 // Each large partition is tried once, so that the search takes linear time.
-	for _, p := range e.smalls {
-		small, size := int(p), float64(r.bytes(int(p)))
-		if size*e.ratio > size+e.most {
-			break
-		}
-		if !e.allowSmall(small) {
-			continue
-		}
-
-		for large := range r.nearest(r.between(e.larges, max(size*e.ratio, rejected), size+e.most), size+e.ideal) {
-			if e.allowLarge(large, small) {
-				return large, small, true
-			}
-		}
-		rejected = size + e.most
-	}
-	return 0, 0, false
-}

@@ -83,8 +83,8 @@ func (l *leadership) isTolerable() bool {
 }
 
 // lopsidedMargin is added to the tolerance for the bytes that brokers lead. A few large partitions
-// decide these, so they vary much more than counts: on the clusters of the benchmark, leaders that
-// are even by count differ by tens of percent in bytes. That is no reason to change a cluster.
+// decide these, so they vary much more than counts. With the default tolerance, leaders change only
+// if a broker leads half as many bytes more, or fewer, than its share.
 const lopsidedMargin = 0.4
 
 // isLopsided reports whether the bytes that brokers lead are far outside the tolerance.
@@ -159,6 +159,7 @@ func (l *leadership) evenLedBytes() {
 	bytes.level(aim, func(from, to int) bool {
 		large, small, ok := l.facts.find(exchange{
 			larges:     led[from],
+			possible:   led[from],
 			smalls:     led[to],
 			ideal:      bytes.needed(from, to, aim),
 			most:       bytes.levelling(from, to),

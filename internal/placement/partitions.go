@@ -289,19 +289,21 @@ func (r *rebalancer) pinnedBy(p int, replicas []int32) Reason {
 // canMove reports whether a replica of the list can move: to a broker without one, in the same rack
 // or in one with fewer of the replicas.
 func (r *rebalancer) canMove(replicas []int32, from, to int) bool {
-	oldRack, newRack, surplus := r.rack[from], r.rack[to], 0
+	return (r.rack[from] == r.rack[to] || r.canCross(replicas, from, r.rack[to])) && !slices.Contains(replicas, int32(to))
+}
+
+// canCross reports whether a rack has fewer replicas of the list than the rack of one of them.
+func (r *rebalancer) canCross(replicas []int32, from, rack int) bool {
+	surplus := 0
 	for _, b := range replicas {
-		if int(b) == to {
-			return false
-		}
-		if r.rack[b] == oldRack {
+		switch r.rack[b] {
+		case r.rack[from]:
 			surplus++
-		}
-		if r.rack[b] == newRack {
+		case rack:
 			surplus--
 		}
 	}
-	return oldRack == newRack || surplus > 0
+	return surplus > 0
 }
 
 // inRackOf returns the number of replicas in the rack of a broker.
