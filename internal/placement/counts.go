@@ -56,7 +56,13 @@ func (l *layout) evenReplicas(aim float64, allowance int64) {
 			return false
 		}
 
-		cheap := l.facts.someNearest(l.facts.between(l.movable[from], -1, float64(allowance)), -1)
+		// If the smallest replica would make the bytes uneven, all would.
+		affordable := l.facts.between(l.movable[from], -1, float64(allowance))
+		if len(affordable) == 0 || !l.keepsBytes(int(affordable[0]), from, to) {
+			return false
+		}
+
+		cheap := l.facts.someNearest(affordable, -1)
 		canMove := func(p int) bool { return l.keepsBytes(p, from, to) && l.canMove(p, from, to) }
 		p, ok := l.smallest(cheap, to, usualSlack, canMove)
 		if ok {

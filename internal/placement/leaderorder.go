@@ -143,6 +143,22 @@ func (l *leadership) ledBytes() gauge {
 	return l.facts.newGauge(l.shares, bytes, 0)
 }
 
+// pairsInTwoLists returns, for each broker, those with which it has at least two partitions in common.
+func (l *leadership) pairsInTwoLists() []bitSet {
+	once, twice := newBitSets(len(l.facts.ids)), newBitSets(len(l.facts.ids))
+	for _, replicas := range l.lists {
+		for _, x := range replicas {
+			for _, y := range replicas {
+				if once[x].has(int(y)) {
+					twice[x].add(int(y))
+				}
+				once[x].add(int(y))
+			}
+		}
+	}
+	return twice
+}
+
 // evenLedBytes exchanges the leadership of large partitions for that of small ones, so that the totals stay.
 func (l *leadership) evenLedBytes() {
 	// No plan depends on these bytes until they are lopsided, so a closer aim would only change more lists.
@@ -156,7 +172,13 @@ func (l *leadership) evenLedBytes() {
 		led[to].insert(p)
 	}
 
+	// An exchange needs two partitions that both brokers have. In a large cluster, few pairs have them.
+	inTwoLists := l.pairsInTwoLists()
 	bytes.level(aim, func(from, to int) bool {
+		if !inTwoLists[from].has(to) {
+			return false
+		}
+
 		large, small, ok := l.facts.find(exchange{
 			larges:     led[from],
 			possible:   led[from],

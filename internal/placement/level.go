@@ -2,10 +2,7 @@
 
 package placement
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // minGap is a difference between two offsets that is not worth a transfer. It is a tenth of the
 // default tolerance, where a balance ends anyway.
@@ -16,10 +13,7 @@ const minGap = 0.01
 func (g gauge) level(aim float64, transfer func(from, to int) bool) {
 	n := len(g.load)
 	l := leveller{gauge: g, aim: aim, transfer: transfer, order: slices.Clone(g.brokers), offsets: make([]float64, n)}
-	l.failed = make([]bitSet, n)
-	for b := range l.failed {
-		l.failed[b] = newBitSet(n)
-	}
+	l.failed = newBitSets(n)
 
 	for l.next() {
 		for l.next() {
@@ -72,10 +66,14 @@ func (l *leveller) next() bool {
 func (l *leveller) sort() {
 	for i, b := range l.order {
 		l.offsets[b] = l.offset(b, 0)
-		for ; i > 0 && cmp.Or(cmp.Compare(l.offsets[b], l.offsets[l.order[i-1]]), b-l.order[i-1]) < 0; i-- {
+		for ; i > 0 && l.isEmptier(b, l.order[i-1]); i-- {
 			l.order[i-1], l.order[i] = b, l.order[i-1]
 		}
 	}
+}
+
+func (l *leveller) isEmptier(x, y int) bool {
+	return l.offsets[x] < l.offsets[y] || l.offsets[x] == l.offsets[y] && x < y
 }
 
 // differ reports whether one broker is clearly fuller than another, and one of them is outside the aim.
@@ -88,6 +86,15 @@ func (l *leveller) differ(from, to int) bool {
 type bitSet []uint64
 
 func newBitSet(n int) bitSet { return make(bitSet, (n+63)/64) }
+
+// newBitSets returns an empty set for each of n brokers.
+func newBitSets(n int) []bitSet {
+	sets := make([]bitSet, n)
+	for b := range sets {
+		sets[b] = newBitSet(n)
+	}
+	return sets
+}
 
 func (s bitSet) add(b int)      { s[b/64] |= 1 << (b % 64) }
 func (s bitSet) remove(b int)   { s[b/64] &^= 1 << (b % 64) }

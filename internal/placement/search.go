@@ -106,10 +106,16 @@ func (r *rebalancer) find(e exchange) (large, small int, ok bool) {
 	for _, p := range e.smalls {
 		small, size := int(p), float64(r.bytes(int(p)))
 		least, most := max(size*e.ratio, rejected), size+e.most
-		if size*e.ratio > most || len(e.possible) == 0 || float64(r.sizes[e.possible[len(e.possible)-1]]) <= least {
+		for len(e.possible) > 0 && float64(r.sizes[e.possible[0]]) <= least {
+			e.possible = e.possible[1:]
+		}
+		if size*e.ratio > most || len(e.possible) == 0 {
 			break
 		}
-		if !e.allowSmall(small) {
+
+		// Without a partner, only the sample of a long list still depends on this partition.
+		hasPartner := float64(r.sizes[e.possible[0]]) <= most
+		if !hasPartner && len(e.larges) < longList || !e.allowSmall(small) {
 			continue
 		}
 
