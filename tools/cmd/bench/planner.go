@@ -8,15 +8,29 @@ import (
 	"maps"
 	"math"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
-// plannerTableName is the one table that needs neither brokers nor Terraform.
 const plannerTableName = "planner"
+
+// plannerTables measure the tables that need neither brokers nor Terraform, by their names.
+var plannerTables = map[string]func() (string, error){
+	plannerTableName: func() (string, error) {
+		figures, err := measurePlanner(plannerCases(), plannerSeeds)
+		return plannerTable(figures), err
+	},
+	plannerGrowthTableName: func() (string, error) {
+		figures, err := measurePlanner(plannerGrowthCases(), plannerSeeds)
+		return plannerGrowthTable(figures), err
+	},
+	trafficTableName: func() (string, error) {
+		figures, err := measureTraffic(trafficCases(), trafficSeeds)
+		return trafficTable(figures), err
+	},
+}
 
 // plannerSeeds is the number of clusters of each kind.
 const plannerSeeds = 3
@@ -37,6 +51,7 @@ type plannerFigure struct {
 	// Fullest is the fraction of the fullest disk that is in use, or 0 without capacities.
 	Fullest    float64
 	CPUSeconds float64
+	HeapMiB    float64
 }
 
 // measurePlanner runs the planner on each case with the seeds from 1 up.
@@ -44,8 +59,8 @@ func measurePlanner(cases []plannerCase, seeds int) ([]plannerFigure, error) {
 	var figures []plannerFigure
 	for _, c := range cases {
 		var runs []plannerFigure
-		for seed := range uint64(seeds) {
-			in, err := c.build(rand.New(rand.NewPCG(seed+1, 0))) //nolint:gosec // The clusters must be repeatable.
+		for seed := range seeds {
+			in, err := c.build(seeded(seed))
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", c.name, err)
 			}
@@ -61,11 +76,17 @@ func measurePlanner(cases []plannerCase, seeds int) ([]plannerFigure, error) {
 	return figures, nil
 }
 
+func seeded(seed int) *rand.Rand {
+	return rand.New(rand.NewPCG(uint64(seed)+1, 0)) //nolint:gosec // The clusters must be repeatable.
+}
+
+func medianOf[Figure plannerFigure | trafficFigure](runs []Figure, number func(Figure) float64) float64 {
+	slices.SortFunc(runs, func(x, y Figure) int { return cmp.Compare(number(x), number(y)) })
+	return number(runs[len(runs)/2])
+}
+
 func medianFigure(name string, runs []plannerFigure) plannerFigure {
-	of := func(number func(plannerFigure) float64) float64 {
-		slices.SortFunc(runs, func(x, y plannerFigure) int { return cmp.Compare(number(x), number(y)) })
-		return number(runs[len(runs)/2])
-	}
+	of := func(number func(plannerFigure) float64) float64 { return medianOf(runs, number) }
 
 	return plannerFigure{
 		Case:       name,
@@ -77,19 +98,12 @@ func medianFigure(name string, runs []plannerFigure) plannerFigure {
 		Spread:     of(func(f plannerFigure) float64 { return f.Spread }),
 		Fullest:    of(func(f plannerFigure) float64 { return f.Fullest }),
 		CPUSeconds: of(func(f plannerFigure) float64 { return f.CPUSeconds }),
+		HeapMiB:    of(func(f plannerFigure) float64 { return f.HeapMiB }),
 	}
 }
 
-func (in plannerInput) measure() (plannerFigure, error) {
-	runtime.GC() // The garbage of building the cluster is not the planner's.
-	start := ownCPU()
-	next, err := placement.RebalanceCluster(in.topics, in.brokers, in.options)
-	if err != nil {
-		return plannerFigure{}, err
-	}
-	f := plannerFigure{CPUSeconds: (ownCPU() - start).Seconds()}
-
-	after := reassigned(in.topics, next)
+// qualityOf returns the figure of a result, without its cost.
+func (in plannerInput) qualityOf(after map[string]placement.Topic) (f plannerFigure) {
 	bytes, leaders, replicas, led := perBroker{}, perBroker{}, perBroker{}, perBroker{}
 	for name, topic := range after {
 		f.Copied += float64(placement.CostOf(in.topics[name].Assignment, topic.Assignment, topic.Sizes).Bytes)
@@ -109,7 +123,7 @@ func (in plannerInput) measure() (plannerFigure, error) {
 	for id, capacity := range in.options.Capacity {
 		f.Fullest = max(f.Fullest, bytes[id]/float64(capacity))
 	}
-	return f, nil
+	return f
 }
 
 type perBroker map[int32]float64
@@ -197,5 +211,9 @@ func plannerTable(figures []plannerFigure) string {
 			f.Case, f.Copied, bytes, 100*f.Replicas, 100*f.Leaders, 100*f.LedBytes, f.Spread, f.CPUSeconds))
 	}
 	return markdownTable("cluster | copied / bound | bytes | replicas | leaders | bytes led | spread | CPU", rows) +
-		fmt.Sprintf("CPU was measured on %s, on `%s`.\n\n", time.Now().Format(time.DateOnly), machine())
+		cpuConditions()
+}
+
+func cpuConditions() string {
+	return fmt.Sprintf("CPU was measured on %s, on `%s`.\n\n", time.Now().Format(time.DateOnly), machine())
 }

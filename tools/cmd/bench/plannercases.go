@@ -146,7 +146,7 @@ func smallDisks(random *rand.Rand) (plannerInput, error) {
 func reassigned(topics map[string]placement.Topic, next map[string]placement.Assignment) map[string]placement.Topic {
 	out := make(map[string]placement.Topic, len(topics))
 	for name, topic := range topics {
-		out[name] = placement.Topic{Assignment: next[name], Sizes: topic.Sizes}
+		out[name] = placement.Topic{Assignment: next[name], Sizes: topic.Sizes, Rates: topic.Rates}
 	}
 	return out
 }

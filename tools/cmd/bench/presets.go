@@ -34,6 +34,8 @@ func (s series) thrice() series {
 func full() []table {
 	return []table{
 		{name: plannerTableName},
+		{name: plannerGrowthTableName},
+		{name: trafficTableName},
 		{name: "growth", format: inPairs, series: []series{
 			row(20_000, []string{largeByResource}, planUnbalanced),
 			row(200_000, []string{largeByResource}, planUnbalanced),
@@ -66,7 +68,7 @@ func full() []table {
 	}
 }
 
-// quick checks that the measurement works. It leaves out the planner, which has a test, and the
+// quick checks that the measurement works. It leaves out the planner, which has tests, and the
 // 80,000 ACLs, which take longer than the rest.
 func quick() []table {
 	others := []string{topicsByKey, brokers, acls, quotas, credentials}
@@ -77,7 +79,7 @@ func quick() []table {
 			t.series[i].sizes, t.series[i].runs = []int{max(s.sizes[0]/500, 4)}, 1
 		}
 	}
-	return slices.DeleteFunc(all, func(t table) bool { return t.name == plannerTableName })
+	return slices.DeleteFunc(all, func(t table) bool { return plannerTables[t.name] != nil })
 }
 
 // presetTables returns the tables of a preset. only has names, separated by commas, or is empty for all.

@@ -42,9 +42,9 @@ func run(ctx context.Context, o options) (err error) {
 
 // partsOf measures a table, and returns the texts for the pages by the names of their markers.
 func (b *bench) partsOf(ctx context.Context, t table) (map[string]string, error) {
-	if t.name == plannerTableName {
-		figures, err := measurePlanner(plannerCases(), plannerSeeds)
-		return map[string]string{t.name: plannerTable(figures)}, err
+	if measure := plannerTables[t.name]; measure != nil {
+		text, err := measure()
+		return map[string]string{t.name: text}, err
 	}
 
 	figures, err := b.figuresOf(ctx, t.series)
