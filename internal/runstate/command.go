@@ -153,9 +153,10 @@ func (c *Command) ExpectsPlan() bool { return c.expected == expectsPlan }
 func (c *Command) ExpectsApply() bool { return c.expected == expectsApply && !c.spansPlans }
 
 // mayDeferInPlan matches the versions for which deferred changes are no sign of an apply. OpenTofu 1.11.0 to 1.11.3
-// allow them in every command, and a request does not say which of the two programs sent it. Pre-releases include
-// the builds that led to these, and the experimental builds of Terraform, which have plan -allow-deferral.
-var mayDeferInPlan = regexp.MustCompile(`^1\.11\.[0-3]\b|-`)
+// allow them in every command, and a request does not say which of the two programs sent it. Since 1.12, every
+// OpenTofu sends 1.13.0, so a later one that allows them again could not be told apart. Pre-releases include the
+// experimental builds of Terraform, which have plan -allow-deferral.
+var mayDeferInPlan = regexp.MustCompile(`^1\.(11\.[0-3]|13\.0)\b|-`)
 
 // defersOnlyInApply matches the other versions for which neither Terraform nor OpenTofu allows deferred changes in
 // a plan. The release steps in CONTRIBUTING.md say how to check a new one.

@@ -68,7 +68,7 @@ func configured(t *testing.T, version string, deferralAllowed bool) *Run {
 func TestPlanIsNotTakenForAnApply(t *testing.T) {
 	finding := risk.Harm(risk.Outage, "orders", "Summary", "Detail.")
 	for _, version := range []string{
-		"1.11.0", "1.11.1", "1.11.2", "1.11.3", "1.11.3+build", "1.11.0-rc4", "1.12.0-dev", "1.15.0-alpha20260101",
+		"1.11.0", "1.11.1", "1.11.2", "1.11.3", "1.11.3+build", "1.11.0-rc4", "1.12.0-dev", "1.13.0", "1.15.0-alpha20260101",
 	} {
 		run := configured(t, version, true)
 		if !run.ChecksRisks() || !run.Report(finding).HasError() || run.Command.ExpectsApply() {
@@ -84,7 +84,7 @@ func TestPlanIsNotTakenForAnApply(t *testing.T) {
 		}
 	}
 
-	for _, version := range []string{"1.11.4", "1.11.10", "1.11.30", "1.12.0", "1.15.5"} {
+	for _, version := range []string{"1.11.4", "1.11.10", "1.11.30", "1.12.0", "1.13.1", "1.15.5"} {
 		if configured(t, version, true).ChecksRisks() {
 			t.Errorf("With version %s, the apply of a saved plan checks risks", version)
 		}
