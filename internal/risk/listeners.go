@@ -73,6 +73,14 @@ func (c ConfigChange) forListener(l listener) ConfigChange {
 	return c
 }
 
+// listenerName returns the name of the listener for a message, unless it is a part of a sensitive value.
+func (c ConfigChange) listenerName() string {
+	if slices.Contains(c.Hidden, listenersKey) || slices.Contains(c.Hidden, advertisedListeners) {
+		return configset.Redacted
+	}
+	return c.listener.name
+}
+
 func (l listener) prefix() string { return configset.ListenerPrefix(l.name) }
 
 // onListener returns a rule that runs for each listener with one of the protocols, or for all.
@@ -110,7 +118,7 @@ func closedListener(c ConfigChange) string {
 	if port(c.was(listenersKey)) == port(c.will(listenersKey)) {
 		return ""
 	}
-	return fmt.Sprintf("The broker closes the present port of listener %s, at the latest at its next start.", c.listener.name)
+	return fmt.Sprintf("The broker closes the present port of listener %s, at the latest at its next start.", c.listenerName())
 }
 
 // unadvertisedListener: clients find a broker only by the address that it advertises for their listener.
@@ -121,16 +129,16 @@ func unadvertisedListener(c ConfigChange) string {
 	if was == "" || will != "" {
 		return ""
 	}
-	return fmt.Sprintf("Clients of listener %s no longer find the broker.", c.listener.name)
+	return fmt.Sprintf("Clients of listener %s no longer find the broker.", c.listenerName())
 }
 
 // afterRestart is for configs that a broker reads only when it opens a listener.
 func (c ConfigChange) afterRestart(rejected string) string {
 	if c.listener.isDormant {
 		return fmt.Sprintf("When num.network.threads rises, the new network threads of listener %s use this value and can reject %s.",
-			c.listener.name, rejected)
+			c.listenerName(), rejected)
 	}
-	return fmt.Sprintf("From the broker's next start, listener %s can reject %s.", c.listener.name, rejected)
+	return fmt.Sprintf("From the broker's next start, listener %s can reject %s.", c.listenerName(), rejected)
 }
 
 // fewerMechanisms: a client has one SASL mechanism, and does not try another.
@@ -158,7 +166,7 @@ func mechanismWithoutLogin(c ConfigChange) string {
 		moment = "to add network threads"
 	}
 	return fmt.Sprintf("Listener %s has no sasl.jaas.config for a new mechanism, so the broker can fail %s. "+
-		"Add that config first.", c.listener.name, moment)
+		"Add that config first.", c.listenerName(), moment)
 }
 
 func ownMechanism(c ConfigChange) string {

@@ -38,12 +38,8 @@ func warnUnused(planned configs.Planned, brokers []plannedBroker, types map[stri
 	if len(lines) == 0 {
 		return nil
 	}
-
-	detail := strings.Join(lines, "\n\n")
-	if slices.Contains(planned.Hidden, keyListeners) { // no reason quotes the value of any other config
-		detail = configset.Scrub(detail, planned.Secrets)
-	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Some configs of %s will have no effect", planned.Entity), detail)}
+	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Some configs of %s will have no effect", planned.Entity),
+		strings.Join(lines, "\n\n"))}
 }
 
 // plannedKey is a changed key at one broker. Its methods return why the broker does not use the new value and what
@@ -53,6 +49,14 @@ type plannedKey struct {
 	planned configs.Planned
 	broker  plannedBroker
 	types   map[string]configset.Type
+}
+
+// shown returns names from the value of listeners, unless that is sensitive. No reason quotes another value.
+func (k plannedKey) shown(listeners string) string {
+	if slices.Contains(k.planned.Hidden, keyListeners) {
+		return configset.Redacted
+	}
+	return listeners
 }
 
 func (k plannedKey) whyUnused() string {
@@ -123,7 +127,7 @@ func (k plannedKey) wrongListener(written, name string) string {
 		return ""
 	case !isOwn && !isOfControllers:
 		return fmt.Sprintf("There is no listener %s on %s. Use one of its listeners, in lower case: %s.",
-			listener, k.broker.Entity, strings.ToLower(strings.Join(all, ", ")))
+			listener, k.broker.Entity, k.shown(strings.ToLower(strings.Join(all, ", "))))
 	case written != strings.ToLower(written):
 		return fmt.Sprintf("Kafka reads the name of a listener only in lower case. Use %s%s.", configset.ListenerPrefix(listener), name)
 	case !isOwn && isListenerLimit(name) && k.planned.Entity != kafkaapi.ClusterDefault():
@@ -224,13 +228,13 @@ func (k plannedKey) changedListeners() string {
 		switch {
 		case isRunning && address != will[listener]:
 			reasons = append(reasons, fmt.Sprintf("Listener %s keeps its address while the broker runs. "+
-				"Change it in server.properties, and restart the broker.", listener))
+				"Change it in server.properties, and restart the broker.", k.shown(listener)))
 		case !isRunning && k.broker.isKRaft():
 			reasons = append(reasons, fmt.Sprintf("The port opens, but a running KRaft broker does not advertise listener %s, "+
 				"so its clients find no brokers. Add it to listeners and advertised.listeners in server.properties instead, "+
-				"and restart the broker. Once it is applied here, Kafka may reject its removal.", listener))
+				"and restart the broker. Once it is applied here, Kafka may reject its removal.", k.shown(listener)))
 		case !isRunning && advertised[listener] == "":
-			reasons = append(reasons, fmt.Sprintf("The broker does not advertise listener %s. Add it to advertised.listeners.", listener))
+			reasons = append(reasons, fmt.Sprintf("The broker does not advertise listener %s. Add it to advertised.listeners.", k.shown(listener)))
 		}
 	}
 	return strings.Join(reasons, " ")

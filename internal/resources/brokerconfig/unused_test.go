@@ -2,7 +2,10 @@
 
 package brokerconfig
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestConfigsWithoutEffect(t *testing.T) {
 	const zooKeeper, added = "process.roles=", "listeners=" + testListeners + ",NEW://:9095"
@@ -84,5 +87,21 @@ func TestBrokerCannotOverrideUncleanElectionsOfTheController(t *testing.T) {
 		s := situation{static: keyRoles + "=" + roles, stored: keyUnclean + "=false", set: keyUnclean + "=true", ofDefault: true}
 		planned, _ := s.plan()
 		expect(t, s, shadows(planned, described{s.broker()}), want)
+	}
+}
+
+func TestSensitiveListenersAreNotNamed(t *testing.T) {
+	for _, s := range []situation{
+		{set: "listeners=" + testListeners + ",NEW://:9095"},
+		{set: "listeners=LOGIN://:9999"},
+		{set: "listener.name.other.max.connections=9"},
+	} {
+		planned, brokers := s.plan()
+		planned.Hidden, planned.Secrets = []string{keyListeners}, []string{planned.Change.Set[keyListeners]}
+
+		said := warnUnused(planned, brokers, described{s.broker()}.types())
+		if len(said) != 1 || strings.Contains(said[0].Detail(), "NEW") || strings.Contains(strings.ToUpper(said[0].Detail()), "LOGIN") {
+			t.Errorf("%+v: %v", s, said)
+		}
 	}
 }
