@@ -206,24 +206,6 @@ func asSarama(response *kmsg.ListOffsetsResponse) *sarama.OffsetResponse {
 	return converted
 }
 
-// EndOffsets returns the end offset of each partition of the cluster, by the replica that leads it. It leaves out
-// those that cannot be read.
-func (c *Client) EndOffsets(ctx context.Context) map[Replica]int64 {
-	names, _ := c.TopicNames(ctx)
-	topics := c.DescribeTopics(ctx, names)
-	calls := c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest))
-
-	ends := map[Replica]int64{}
-	for _, topic := range topics {
-		for _, p := range topic.Partitions {
-			if block, err := blockOf(calls[p.Leader], topic.Name, p.Partition); err == nil {
-				ends[Replica{topic.Name, p.Partition, p.Leader}] = block.Offset
-			}
-		}
-	}
-	return ends
-}
-
 // Producer has the last timestamp of an idempotent producer in a partition, and the number of its records there.
 type Producer struct {
 	Last    time.Time

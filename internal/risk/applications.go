@@ -16,6 +16,8 @@ import (
 type Users struct {
 	// Streams has the Kafka Streams applications, and Consumers all groups that read the topic.
 	Streams, Consumers []string
+	// StreamsByName has the applications to which only the name of the topic points.
+	StreamsByName []string
 	// NotRead says why groups may be missing, with the remedy.
 	NotRead string
 }
@@ -30,7 +32,7 @@ func (u Users) Deletion(topic string) []Finding {
 // outage returns the harm if an application uses the topic.
 func (u Users) outage(topic, summary, detail string) []Finding {
 	switch {
-	case len(u.Streams) > 0:
+	case u.HasStreams():
 		return []Finding{Harm(Outage, topic, summary, detail)}
 	case u.NotRead != "":
 		return []Finding{NotChecked(Outage, topic, fmt.Sprintf("whether a Kafka Streams application uses topic %q", topic), u.NotRead)}
@@ -39,35 +41,34 @@ func (u Users) outage(topic, summary, detail string) []Finding {
 	}
 }
 
-// WithGrowth adds the outage of Streams applications to the finding about a topic that gets more partitions.
-func (u Users) WithGrowth(topic string, finding Finding) []Finding {
+// Growth judges a topic that gets more partitions.
+func (u Users) Growth(topic string) []Finding {
+	return u.outage(topic, fmt.Sprintf("More partitions of topic %q can stop Kafka Streams", topic),
+		fmt.Sprintf("Apply adds partitions, and %s. An application with state or a join fails, at the latest at its next start, "+
+			"if its inputs and its internal topics differ in their partitions. Stop and reset the application first.", u.streamsUse()))
+}
+
+// WithConsumers adds the running groups to the finding about a topic that gets more partitions. It drops a note if a
+// Streams application uses the topic, because the note would call the topic unused.
+func (u Users) WithConsumers(finding Finding) []Finding {
+	if finding.IsNote() && u.HasStreams() {
+		return nil
+	}
+
 	if len(u.Consumers) > 0 {
 		finding.Detail += fmt.Sprintf(" Members of %s read the topic now. With auto.offset.reset=latest, Java's default, they "+
 			"skip the records that a new partition gets before they find it.", groupList(u.Consumers))
 	}
-
-	return u.with([]Finding{finding}, Harm(Outage, topic, fmt.Sprintf("More partitions of topic %q can stop Kafka Streams", topic),
-		fmt.Sprintf("Apply adds partitions, and %s. An application with state or a join fails, at the latest at its next start, "+
-			"if its inputs and its internal topics differ in their partitions. Stop and reset the application first.", u.streamsUse())))
+	return []Finding{finding}
 }
 
-// with adds the outage if an application uses the topic. It then drops the notes, which would call the topic unused.
-func (u Users) with(findings []Finding, outage Finding) []Finding {
-	switch {
-	case len(u.Streams) > 0:
-		return append(slices.DeleteFunc(findings, Finding.IsNote), outage)
-	case u.NotRead != "" && len(findings) > 0:
-		findings[0].Detail += "\n\nA Kafka Streams application that uses the topic would fail, and the provider cannot rule one out"
-		if slices.ContainsFunc(findings, func(f Finding) bool { return strings.Contains(f.Detail, u.NotRead) }) {
-			findings[0].Detail += "."
-		} else {
-			findings[0].Detail += ": " + u.NotRead
-		}
-	}
-	return findings
-}
+// HasStreams reports whether a Streams application uses the topic, or seems to.
+func (u Users) HasStreams() bool { return len(u.Streams)+len(u.StreamsByName) > 0 }
 
 func (u Users) streamsUse() string {
+	if len(u.Streams) == 0 {
+		return "its name suggests an internal topic of the Kafka Streams " + groupList(u.StreamsByName) + ", which has members now"
+	}
 	return "members of the Kafka Streams " + groupList(u.Streams) + " use it now"
 }
 

@@ -32,54 +32,47 @@ func TestConnectOutage(t *testing.T) {
 }
 
 func TestHiddenGroupsAreADoubtAboutStreams(t *testing.T) {
-	findings := Users{NotRead: "no permission."}.WithGrowth("t", NewPartitions("t", 1, 2, "delete", Records{}))
-	if verdicts(findings) != "note" || !strings.HasSuffix(findings[0].Detail, "cannot rule one out: no permission.") {
+	findings := Users{NotRead: "no permission."}.Growth("t")
+	if verdicts(findings) != "outage:t?" || !strings.HasSuffix(findings[0].Detail, `uses topic "t": no permission.`) {
 		t.Errorf("%v", findings)
 	}
 }
 
-func TestSoleWriters(t *testing.T) {
-	acl := func(user, operation, pattern, name string) ACL {
-		return ACL{"User:" + user, wildcard, operation, allow, "Topic", name, pattern}
-	}
-	acls := []ACL{
-		acl("shop", "Write", prefixed, "shop."), acl("shop", "All", literal, "shop.orders"), acl("audit", "Read", literal, wildcard),
-		acl("billing", "Write", literal, "shop.shared"), acl("*", "Write", literal, "logs"), acl("admin", "All", literal, wildcard),
-	}
-
-	got := SoleWriters(acls, []string{"shop.orders", "shop.shared", "logs", "closed"})
-	if fmt.Sprint(got) != "map[shop:[shop.orders]]" {
-		t.Errorf("%v", got)
-	}
-}
-
 func TestQuotasBelowTheTraffic(t *testing.T) {
+	// Half of the records came in the last 100 seconds.
+	partition := func(leader int32, bytesPerSecond int64) PartitionWrites {
+		return PartitionWrites{
+			Leader: leader, End: 20, Bytes: 200 * bytesPerSecond, FirstRecent: stampAt(10, -100*time.Second), Newest: stampAt(19, 0),
+		}
+	}
 	// Broker 1 gets 200 kB/s, and broker 2 gets 150 kB/s.
-	traffic := Traffic{Lasted: 3 * time.Second, Flows: map[string]map[int32]Flow{
-		"a": {0: {Leader: 1, Bytes: 300_000}, 1: {Leader: 2, Bytes: 450_000}},
-		"b": {0: {Leader: 1, Bytes: 300_000}},
+	writer := Writers{Topics: map[string][]string{"shop": {"a", "b", "idle"}}, Writes: map[string]Writes{
+		"a":    {At: planTime, Partitions: []PartitionWrites{partition(1, 100_000), partition(2, 150_000)}},
+		"b":    {At: planTime, Partitions: []PartitionWrites{partition(1, 100_000)}},
+		"idle": {At: planTime, Partitions: []PartitionWrites{{Leader: 1, End: 9, Bytes: 1e9, Newest: stampAt(8, -2*time.Hour)}}},
 	}}
-	writer := map[string][]string{"shop": {"a", "b"}}
 
 	for _, c := range []struct {
 		key       string
 		was, will float64
-		topics    map[string][]string
-		want      string
+		writers   Writers
+		says      string
 	}{
-		{ProducerRate, 1e6, 40_000, writer, "outage:quota/e"},
-		{ProducerRate, 0, 10_000, writer, "outage:quota/e"},
-		{ProducerRate, 1e6, 50_000, writer, "note"},
+		{ProducerRate, 1e6, 190_000, writer, `broker 1 got about 195 KiB/s for the topics "a", "b"`},
+		{ProducerRate, 0, 10_000, writer, "below the recent traffic"},
 		{ProducerRate, 1e9, 250_000, writer, ""},
 		{ProducerRate, 5000, 10_000, writer, ""},
-		{ProducerRate, 1e6, 10_000, nil, "note"},
-		{ProducerRate, 1e6, 100_000, nil, ""},
+		{ProducerRate, 1e6, 10_000, Writers{}, "Much lower quota"},
+		{ProducerRate, 1e6, 100_000, Writers{}, ""},
+		{ProducerRate, 0, 1e6, Writers{Recompressed: []string{"a"}}, "stored sizes do not show"},
+		{ProducerRate, 0, 1e6, Writers{NotRead: "no permission."}, "did not check"},
+		{ProducerRate, 0, 1e6, Writers{Writes: map[string]Writes{"a": {SizesNotRead: "no sizes."}}}, "no sizes."},
 		{ProducerRate, 1e6, 0, writer, ""},
-		{consumerRate, 1e6, 10_000, writer, "note"},
+		{consumerRate, 1e6, 10_000, writer, "Much lower quota"},
 	} {
 		change := QuotaChange{Entity: "e", Was: map[string]float64{c.key: c.was}, Will: map[string]float64{c.key: c.will}}
-		if got := verdicts(change.TrafficFindings(c.topics, traffic)); got != c.want {
-			t.Errorf("%+v: %q", c, got)
+		if got := change.TrafficFindings(c.writers); (len(got) == 0) != (c.says == "") || !strings.Contains(fmt.Sprint(got), c.says) {
+			t.Errorf("%s from %v to %v: %v, want %q", c.key, c.was, c.will, got, c.says)
 		}
 	}
 }

@@ -17,12 +17,12 @@ type configRule struct {
 	judge func(c ConfigChange) (Effect, bool)
 }
 
-// configRules is the table of all rules about configs. The comment of each function has its reason.
+// configRules is the table of the rules that judge the values of configs. The comment of each function has its
+// reason. The rules that compare a config with the records are in limitRules.
 var configRules = []configRule{
 	{DataLoss, []string{cleanupPolicy, retentionMs}, shorterRetention},
 	{DataLoss, []string{cleanupPolicy, retentionBytes}, smallerRetention},
 	{DataLoss, []string{cleanupPolicy, minCompactionLag}, moreCompaction},
-	{DataLoss, []string{maxCompactionLag}, earlierCompaction},
 	{DataLoss, []string{tombstoneRetention}, shorterTombstones},
 	{DataLoss, []string{remoteStorage, deletesRemote}, endOfTieredStorage},
 	{DataLoss, []string{uncleanElection}, uncleanLeaders},
@@ -94,6 +94,18 @@ func BrokerKey(key string) string {
 		return other
 	}
 	return key
+}
+
+// LayerKey is the reverse of BrokerKey. It returns false for the name that a config has only for topics, which brokers
+// store without an effect.
+func LayerKey(brokerKey string) (string, bool) {
+	for key, other := range brokerKeys {
+		if other == brokerKey {
+			return key, true
+		}
+	}
+	_, isOfTopics := brokerKeys[brokerKey]
+	return brokerKey, !isOfTopics
 }
 
 // Effect is the result of a rule about configs.

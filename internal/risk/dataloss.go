@@ -182,26 +182,25 @@ func (l Loss) recordFindings(records Records) []Finding {
 		return []Finding{l.notChecked(UnreadDataLoss, records.NotRead)}
 	case !l.Deletes(records) && l.deletesTopic:
 		return []Finding{Note("Topic without records will be deleted",
-			fmt.Sprintf("All records of topic %q will be deleted, but it has none now. %s", l.Topic, l.Causes()))}
-	case !l.DeletesSoon(records) && isUnknown:
-		return nil
+			fmt.Sprintf("All records of topic %q will be deleted, but it has none now. %s "+
+				"Stop its producers before you apply, or the records that they write until then are lost.", l.Topic, l.Causes()))}
 	}
 
-	finding := l.counted(records)
-	if isUnknown && !finding.IsNote() {
-		finding = l.notChecked(finding.Risk, "a new value is unknown. Declare one that is known at plan. "+
+	findings := l.counted(records)
+	if isUnknown && len(findings) > 0 && !findings[0].IsNote() {
+		findings[0] = l.notChecked(findings[0].Risk, "a new value is unknown. Declare one that is known at plan. "+
 			"To read an inherited value, the principal needs DESCRIBE_CONFIGS on Cluster, and the broker must be running.")
 	}
 	if records.GroupsNotRead == "" {
-		return []Finding{finding}
+		return findings
 	}
 
 	question := fmt.Sprintf("whether all consumer groups have read the records that topic %q loses", l.Topic)
-	return []Finding{finding, NotChecked(UnreadDataLoss, l.Topic, question, records.GroupsNotRead)}
+	return append(findings, NotChecked(UnreadDataLoss, l.Topic, question, records.GroupsNotRead))
 }
 
-// counted returns the finding with the numbers of lost and unread records.
-func (l Loss) counted(records Records) Finding {
+// counted returns at most one finding, with the numbers of lost and unread records.
+func (l Loss) counted(records Records) []Finding {
 	lost, lags := records.only(l.firstKept), l.lags(records)
 
 	verb := "will"
@@ -218,7 +217,7 @@ func (l Loss) counted(records Records) Finding {
 		if !slices.ContainsFunc(lags, lag.isCertain) {
 			verb = "may"
 		}
-		return l.harm(UnreadDataLoss, verb, text+linesOfLags(lags))
+		return []Finding{l.harm(UnreadDataLoss, verb, text+linesOfLags(lags))}
 	}
 
 	if soon := l.lagsSoon(records); isUnread(soon) {
@@ -226,14 +225,19 @@ func (l Loss) counted(records Records) Finding {
 		if lost.Count() > 0 {
 			now = lost.amount()
 		}
-		return l.harm(UnreadDataLoss, "may", fmt.Sprintf("%s Kafka deletes %s now, and %s within %s.%s", l.Causes(), now,
-			records.only(l.firstKeptSoon).amount(), display.Duration(lookAhead.Milliseconds()), linesOfLags(soon)))
+		return []Finding{l.harm(UnreadDataLoss, "may", fmt.Sprintf("%s Kafka deletes %s now, and %s within %s.%s", l.Causes(), now,
+			records.only(l.firstKeptSoon).amount(), display.Duration(lookAhead.Milliseconds()), linesOfLags(soon)))}
 	}
 
-	if lost.Count() == 0 {
-		return laterLoss(fmt.Sprintf("topic %q", l.Topic), l.Causes())
+	switch {
+	case lost.Count() > 0:
+		return []Finding{l.harm(DataLoss, verb, text+linesOfLags(lags))}
+	case l.startsCompaction(records):
+		return []Finding{l.harm(DataLoss, "may", fmt.Sprintf("%s The topic has %s. %s only delays their compaction: "+
+			"Kafka rejects records without a key at once.", l.Causes(), records.amount(), minCompactionLag))}
+	default:
+		return l.later(fmt.Sprintf("topic %q", l.Topic))
 	}
-	return l.harm(DataLoss, verb, text+linesOfLags(lags))
 }
 
 // harm returns a finding whose summary has the verb "will" or "may".
@@ -258,12 +262,24 @@ func LossNotChecked(object, subject, reason string) Finding {
 	return NotChecked(UnreadDataLoss, object, fmt.Sprintf("whether the change of %s may delete data", subject), reason)
 }
 
-func laterLoss(subject, causes string) Finding {
-	if strings.Contains(causes, compactsSooner) { // offsets do not show which records that deletes
-		return Note("Kafka will compact records sooner", fmt.Sprintf("The change of %s may delete data sooner. %s", subject, causes))
+// later returns the note about a change that deletes no record now. Records that reach a retention later are its
+// purpose, so only unclean elections have one. subject names the topic or broker in a sentence.
+func (l Loss) later(subject string) []Finding {
+	l.causes = slices.DeleteFunc(slices.Clone(l.causes), func(c cause) bool { return c.reach.by != byElection })
+	if len(l.causes) == 0 || strings.Contains(l.Causes(), Unknown) {
+		return nil
 	}
-	return Note("Planned change deletes no record now",
-		fmt.Sprintf("The change of %s may delete data later, but no record now. %s", subject, causes))
+	return []Finding{Note("Unclean elections can delete records", fmt.Sprintf(
+		"For %s, %s Allow them only if availability matters more than these records.", subject, l.Causes()))}
+}
+
+// startsCompaction reports whether a partition with records begins to reject those without a key.
+func (l Loss) startsCompaction(records Records) bool {
+	return slices.ContainsFunc(l.causes, func(c cause) bool {
+		starts := c.reach.needsKeys
+		c.reach = reach{by: everyRecord}
+		return starts && records.only(c.firstKept).Count() > 0
+	})
 }
 
 // Causes returns a line for each cause, with the values before and after the change.

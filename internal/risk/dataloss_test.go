@@ -52,23 +52,32 @@ func TestRecordsThatEachRuleReaches(t *testing.T) {
 		"age":                     {nil, Values{retentionMs: "1"}, "deletes up to 5 records"},
 		"size":                    {nil, Values{retentionBytes: "200"}, "may be deleted retention.bytes: unlimited -> 200 B"},
 		"age, and a large size":   {nil, Values{retentionMs: "1", retentionBytes: "1000"}, "deletes up to 5 records"},
-		"size in tiered storage":  {tiered, Values{retentionBytes: "5000"}, "no record now"},
+		"size in tiered storage":  {tiered, Values{retentionBytes: "5000"}, ""},
 		"local retention":         {tiered, Values{"local.retention.ms": "1"}, ""},
 		"tiered storage ends":     {tiered, Values{remoteStorage: "false", deletesRemote: "True"}, "deletes up to 4 records"},
 		"deletion begins":         {compacted, Values{cleanupPolicy: "delete"}, "deletes up to 5 records"},
-		"deletion without limits": {compacted, Values{cleanupPolicy: "delete", retentionMs: "-1"}, "no record now"},
+		"deletion without limits": {compacted, Values{cleanupPolicy: "delete", retentionMs: "-1"}, ""},
 		"no cleanup":              {nil, Values{cleanupPolicy: "", retentionMs: "1"}, ""},
 		"minimum lag":             {compacted, Values{minCompactionLag: "1000"}, "deletes up to 5 records"},
-		"maximum lag":             {compacted, Values{maxCompactionLag: "9000"}, "may delete data sooner"},
+		"maximum lag":             {compacted, Values{maxCompactionLag: "9000"}, ""},
 		"tombstones":              {compacted, Values{tombstoneRetention: "1000"}, "deletes up to 5 records"},
 		"no compaction":           {nil, Values{tombstoneRetention: "1000"}, ""},
-		"unclean election":        {nil, Values{uncleanElection: "true"}, "no record now"},
+		"unclean election":        {nil, Values{uncleanElection: "true"}, "Unclean elections can delete records"},
 	} {
 		got := lossOf(c.own, c.set).Findings(records)
 		if (len(got) == 0) != (c.says == "") || !strings.Contains(fmt.Sprint(got), c.says) {
 			t.Errorf("%s: got %v, want %q", name, got, c.says)
 		}
 	}
+}
+
+func TestStartOfCompactionIsALossWhateverTheLag(t *testing.T) {
+	loss := lossOf(nil, Values{cleanupPolicy: "compact,delete", minCompactionLag: day})
+	young := Records{Partitions: []Partition{{End: 5, Bytes: -1}}}
+
+	expectLoss(t, loss.Findings(young), DataLoss, "up to 5 records", "without a key at once")
+	expectLoss(t, loss.Findings(Records{Partitions: []Partition{{Start: 5, End: 5}}}), "")
+	expectLoss(t, lossOf(Values{cleanupPolicy: "compact", minCompactionLag: month}, Values{minCompactionLag: day}).Findings(young), "")
 }
 
 func TestUncleanElectionOfAnOfflinePartition(t *testing.T) {
@@ -92,7 +101,7 @@ func TestDefaultOfABrokerReachesOnlyItsReplicas(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(got), "(broker 2). Kafka deletes up to 3 records") {
 		t.Fatalf("got %v", got)
 	}
-	if all := DefaultFindings("broker 2", "", slices.Repeat(got, 7)); len(all) != 7 || all[5].Summary == got[0].Summary {
+	if all := DefaultFindings("broker 2", Loss{}, slices.Repeat(got, 7)); len(all) != 7 || all[5].Summary == got[0].Summary {
 		t.Errorf("got %v", all)
 	}
 }
@@ -119,10 +128,14 @@ func TestPolicy(t *testing.T) {
 	}
 }
 
-// expectLoss fails the test unless there is one finding with this risk and all of the texts.
+// expectLoss fails the test unless there is one finding with this risk and all of the texts, or none
+// for an empty risk.
 func expectLoss(t *testing.T, got []Finding, want Name, texts ...string) {
 	t.Helper()
-	if len(got) != 1 || got[0].Risk != want {
+	if want == "" && len(got) == 0 {
+		return
+	}
+	if len(got) != 1 || got[0].Risk != want || want == "" {
 		t.Errorf("got %v, want one finding with the risk %q", got, want)
 		return
 	}
@@ -166,12 +179,12 @@ func TestSizesIncludeTieredStorage(t *testing.T) {
 		"age, local start unknown": {[]Partition{unknown}, Values{retentionMs: "1"}, DataLoss, "2,000 records."},
 		"size of a neighbour":      {[]Partition{partly, wholly}, Values{retentionMs: "1"}, DataLoss, "4,000 records (about 3.9 MiB)."},
 		"above the local size":     {[]Partition{partly}, limit(3000 << 10), DataLoss, "up to 3,000 records"},
-		"far above":                {[]Partition{partly}, limit(100 << 30), "", "no record now"},
-		"above the largest size":   {[]Partition{wholly}, limit(6000 * mebibyte), "", "no record now"},
+		"far above":                {[]Partition{partly}, limit(100 << 30), "", ""},
+		"above the largest size":   {[]Partition{wholly}, limit(6000 * mebibyte), "", ""},
 		"below the largest size":   {[]Partition{wholly}, limit(1000 * mebibyte), DataLoss, "may be deleted"},
 		"end":                      {[]Partition{partly}, ends, DataLoss, "up to 5,000 records (about 4.9 MiB)."},
 		"end, local start unknown": {[]Partition{unknown}, ends, DataLoss, "may be deleted"},
-		"end, all is local":        {[]Partition{{End: 6000, Bytes: 1}}, ends, "", "no record now"},
+		"end, all is local":        {[]Partition{{End: 6000, Bytes: 1}}, ends, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			records := Records{Partitions: c.partitions}.WithTieredSizes()

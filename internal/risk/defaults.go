@@ -5,13 +5,9 @@ package risk
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 )
-
-// Defaults has the change of each broker that a planned change of broker configs concerns, by id.
-type Defaults map[int32]ConfigChange
 
 // Loss returns what the planned edit lets Kafka delete at each broker, alone or together with other edits.
 func (c Inheritance) Loss() Loss {
@@ -35,23 +31,13 @@ func (c Inheritance) Loss() Loss {
 	return loss
 }
 
-// causesAt leaves out the effects that the other edits have without the planned one, because those have reported them.
+// causesAt returns the effects of the planned edit at a broker, each with the other edits that it needs.
 func (c Inheritance) causesAt(broker int32) []cause {
+	judge := func(edits []Edit) []Effect { return c.change(broker, edits).Effects(DataLoss) }
+
 	var causes []cause
-	var known []Effect
-
-	for _, others := range combinations(c.Others, broker) {
-		if len(others) > 0 {
-			known = append(known, c.change(broker, others).Effects(DataLoss)...)
-		}
-
-		effects := c.change(broker, with(others, c.Planned)).Effects(DataLoss)
-		for _, effect := range effects {
-			if !slices.ContainsFunc(known, effect.isWithin) {
-				causes = append(causes, cause{Effect: effect, others: placesOf(others)})
-			}
-		}
-		known = append(known, effects...)
+	for edits, effect := range added(c, broker, judge, Effect.isWithin) {
+		causes = append(causes, cause{Effect: effect, others: placesOf(edits[:len(edits)-1])})
 	}
 	return causes
 }
@@ -61,16 +47,16 @@ func (e Effect) isWithin(other Effect) bool {
 	return e.Reason == other.Reason && e.reach.by == other.reach.by && e.reach.limit >= other.reach.limit
 }
 
-// DefaultCauses describes how the planned edit of brokers may delete records. It is empty if no topic can lose any,
+// DefaultLoss returns how the planned edit of brokers may delete records. It has no cause if no topic can lose any,
 // whichever cleanup policy it has.
-func (c Inheritance) DefaultCauses() string {
+func (c Inheritance) DefaultLoss() Loss {
 	c.Own = nil
-	if causes := c.Loss().Causes(); causes != "" {
-		return causes
+	if loss := c.Loss(); len(loss.causes) > 0 {
+		return loss
 	}
 
 	c.Own = Values{cleanupPolicy: "compact,delete"}
-	return c.Loss().Causes()
+	return c.Loss()
 }
 
 // shownTopics is how many findings of a default keep a summary of their own.
@@ -78,7 +64,7 @@ const shownTopics = 5
 
 // DefaultFindings joins the findings of all topics. Each risk stays, so that it can be accepted alone. Those after the
 // first five share a summary, because a default may concern thousands of topics.
-func DefaultFindings(subject, causes string, ofTopics []Finding) []Finding {
+func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 	var unread, read, unchecked []Finding
 	for _, f := range ofTopics {
 		switch {
@@ -93,10 +79,7 @@ func DefaultFindings(subject, causes string, ofTopics []Finding) []Finding {
 
 	harms := slices.Concat(unread, read)
 	if len(harms)+len(unchecked) == 0 {
-		if strings.Contains(causes, Unknown) {
-			return nil // a note would only list every config that the value might be
-		}
-		return []Finding{laterLoss(subject, causes+"\nIf another change of this plan adds to it, that one has its own message.")}
+		return loss.later(subject)
 	}
 
 	for i := shownTopics; i < len(harms); i++ {

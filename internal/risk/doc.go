@@ -11,7 +11,7 @@
 //	retention.go     the rules about configs that delete records
 //	records.go       facts about records, and counts from them; unread.go: which of them groups have not read
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go at each of its brokers
-//	writes.go        facts about the latest records of a topic, and traffic.go about those that arrive now
+//	writes.go        facts about the latest records of a topic
 //	keyorder.go      key_order
 //	outage.go        findings about configs that stop clients or brokers
 //	limits.go        rules: values that are too low

@@ -4,6 +4,7 @@ package risk
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -20,7 +21,7 @@ const (
 	StaticLevel
 )
 
-// Layers has the values of each level, by their names for topics.
+// Layers has the values of each level. A config that topics inherit has its name for topics.
 type Layers [StaticLevel + 1]Values
 
 // Has reports whether any level has a value for a config.
@@ -38,16 +39,12 @@ func (l Layers) With(level Level, key, value string) Layers {
 	return l
 }
 
-// AddingKeys returns the configs whose changes at several levels add up.
-func AddingKeys() []string { return slices.Clone(addingKeys) }
-
-// LayerKeys returns the configs that Layers needs.
+// LayerKeys returns the configs of a topic that any rule reads.
 func LayerKeys() []string { return slices.Clone(layerKeys) }
 
-var (
-	addingKeys = append(Keys(DataLoss), MinInSync)
-	layerKeys  = append(AddingKeys(), maxMessageBytes)
-)
+var layerKeys = slices.Compact(slices.Sorted(slices.Values(
+	slices.Concat(Keys(Names()...), LimitKeys(), slices.Collect(maps.Keys(brokerKeys))),
+)))
 
 // Edit is the planned change of one level. Its keys are names for topics.
 type Edit struct {
@@ -61,10 +58,15 @@ type Edit struct {
 }
 
 // Changes reports whether the edit sets or resets a config.
-func (e Edit) Changes(key string) bool {
+func (e Edit) Changes(key string) bool { return e.sets(key) || slices.Contains(e.Reset, key) }
+
+func (e Edit) sets(key string) bool {
 	_, isSet := e.Set[key]
-	return isSet || slices.Contains(e.Reset, key)
+	return isSet
 }
+
+// Keys returns the configs that the edit sets or resets.
+func (e Edit) Keys() []string { return append(slices.Sorted(maps.Keys(e.Set)), e.Reset...) }
 
 // Same reports whether two edits have the same result.
 func (e Edit) Same(other Edit) bool {
@@ -111,7 +113,7 @@ type Inheritance struct {
 // AddDownBroker adds a broker that does not answer. It has the values of another one, but those that the edit uncovers
 // are unknown. So is the retention that the edit replaces, if no live broker has the records.
 func (c Inheritance) AddDownBroker(id int32, like Layers, hasOfflinePartition bool) {
-	for _, key := range addingKeys {
+	for _, key := range append(Keys(DataLoss), MinInSync) {
 		_, isOwn := c.Own[key]
 		_, isSet := c.Planned.Set[key]
 		isRetention := key == retentionMs || key == retentionBytes
@@ -122,16 +124,6 @@ func (c Inheritance) AddDownBroker(id int32, like Layers, hasOfflinePartition bo
 		}
 	}
 	c.Brokers[id] = like
-}
-
-// ValueAfter returns the value of a config after the planned edit, from the first broker that shows it.
-func (c Inheritance) ValueAfter(key string) string {
-	for _, id := range c.brokerIDs() {
-		if value := c.value(id, key, []Edit{c.Planned}); value != Unknown && value != "" {
-			return value
-		}
-	}
-	return Unknown
 }
 
 func (c Inheritance) brokerIDs() []int32 { return slices.Sorted(maps.Keys(c.Brokers)) }
@@ -164,12 +156,45 @@ func (c Inheritance) value(broker int32, key string, edits []Edit) string {
 	return ""
 }
 
-// change returns the effective values at a broker before and after some edits, with the names of the planned one.
+// change returns the values of a topic at a broker before and after some edits, with the names of the planned one.
 func (c Inheritance) change(broker int32, edits []Edit) ConfigChange {
-	change := ConfigChange{OfBroker: c.Planned.Level != TopicLevel, Was: Values{}, Will: Values{}}
-	for _, key := range layerKeys {
+	return c.view(broker, edits, layerKeys, c.Planned.Level != TopicLevel)
+}
+
+// TopicChanges returns the values of the topic before and after the planned edit, at each of its brokers.
+func (c Inheritance) TopicChanges() []ConfigChange {
+	var changes []ConfigChange
+	for _, id := range c.brokerIDs() {
+		changes = append(changes, c.view(id, []Edit{c.Planned}, layerKeys, false))
+	}
+	return changes
+}
+
+// BrokerChange returns all values of a broker before and after some edits.
+func (c Inheritance) BrokerChange(broker int32, edits ...Edit) ConfigChange {
+	var keys []string
+	for _, values := range c.Brokers[broker] {
+		keys = slices.AppendSeq(keys, maps.Keys(values))
+	}
+	for _, e := range edits {
+		keys = slices.AppendSeq(keys, maps.Keys(e.Set))
+	}
+	return c.view(broker, edits, keys, true)
+}
+
+// view returns the effective values of some configs at a broker before and after some edits. It leaves out those
+// that nothing has reported or set.
+func (c Inheritance) view(broker int32, edits []Edit, keys []string, ofBroker bool) ConfigChange {
+	change := ConfigChange{OfBroker: ofBroker, Was: Values{}, Will: Values{}}
+	for _, key := range keys {
 		name := change.name(key)
-		change.Was[name], change.Will[name] = c.value(broker, key, nil), c.value(broker, key, edits)
+		_, exists := c.Own[key]
+		if exists = exists || c.Brokers[broker].Has(key); exists {
+			change.Was[name] = c.value(broker, key, nil)
+		}
+		if exists || slices.ContainsFunc(edits, func(e Edit) bool { return e.sets(key) }) {
+			change.Will[name] = c.value(broker, key, edits)
+		}
 
 		hides := func(e Edit) bool { return slices.Contains(e.Hidden, key) }
 		if hides(c.Planned) || slices.ContainsFunc(c.Others, hides) {
@@ -177,6 +202,39 @@ func (c Inheritance) change(broker int32, edits []Edit) ConfigChange {
 		}
 	}
 	return change
+}
+
+// added returns what judge finds at a broker for the planned edit with each combination of the earlier ones, unless it
+// is within what a part of that combination has. Each result so belongs to the same edits in every order.
+func added[T Effect | loweredLimit](
+	c Inheritance, broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
+) iter.Seq2[[]Edit, T] {
+	return func(yield func([]Edit, T) bool) {
+		if !c.Planned.reaches(broker) {
+			return
+		}
+
+		for _, others := range combinations(c.Others, broker) {
+			edits := with(others, c.Planned)
+			results := judge(edits)
+			if len(results) == 0 {
+				continue
+			}
+
+			var known []T
+			parts := combinations(edits, broker)
+			for _, part := range parts[1 : len(parts)-1] {
+				known = append(known, judge(part)...)
+			}
+
+			for _, found := range results {
+				isKnown := slices.ContainsFunc(known, func(other T) bool { return isWithin(found, other) })
+				if !isKnown && !yield(edits, found) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // combinations returns all subsets of the edits that reach a broker, each after its own subsets.

@@ -33,27 +33,108 @@ func MayStopTopic(set map[string]string, reset []string) bool {
 	return Concerns(Outage, reset) || c.RaisesMinInSync() || mayHoldLargerBatch || len(c.Effects(Outage)) > 0
 }
 
-// TopicOutage judges a change of a topic's configs, or those of a new topic.
+// TopicOutage judges the configs of a new topic.
 func TopicOutage(topic string, c ConfigChange) []Finding {
 	return interruptions(Outage, topic, fmt.Sprintf("topic %q", topic), c.Effects(Outage))
+}
+
+// Outage judges the configs of a topic at each of its brokers, in all combinations of edits that include one of the
+// topic. r has its partitions.
+func (c Inheritance) Outage(r Replication) []Finding {
+	var effects []Effect
+	if c.Planned.Level == TopicLevel && c.Planned.Changes(MinInSync) {
+		change := c.WithMinimums(c.view(c.brokerIDs()[0], []Edit{c.Planned}, []string{MinInSync}, false), r.Partitions)
+		change.Replication = r
+		effects = change.Effects(Outage)
+	}
+
+	for _, id := range c.brokerIDs() {
+		judge := func(edits []Edit) []Effect {
+			return c.view(id, edits, layerKeys, false).withoutMinimum().Effects(Outage)
+		}
+
+		for edits, effect := range added(c, id, judge, Effect.isSame) {
+			if lowestLevel(edits) == TopicLevel {
+				effects = append(effects, effect.by(edits))
+			}
+		}
+	}
+	return interruptions(Outage, c.Topic, fmt.Sprintf("topic %q", c.Topic), effects)
+}
+
+// BrokerOutageTogether judges the planned edit of brokers together with the earlier ones. The risk is that of the
+// broker, whichever resource is planned last. address is the one at which Terraform reaches it.
+func (c Inheritance) BrokerOutageTogether(broker int32, self Self, address string) []Finding {
+	judge := func(edits []Edit) []Effect {
+		change := c.BrokerChange(broker, edits...).withoutMinimum()
+		change.Self, change.Address = self, address
+		return change.brokerEffects()
+	}
+
+	var effects []Effect
+	for edits, effect := range added(c, broker, judge, Effect.isSame) {
+		if len(edits) > 1 {
+			effects = append(effects, effect.by(edits))
+		}
+	}
+	return brokerFindings(fmt.Sprint("broker/", broker), fmt.Sprint("broker ", broker), effects)
+}
+
+// withoutMinimum leaves out min.insync.replicas, whose combinations Inheritance.Together judges with the replicas.
+func (c ConfigChange) withoutMinimum() ConfigChange {
+	delete(c.Was, MinInSync)
+	delete(c.Will, MinInSync)
+	return c
+}
+
+func lowestLevel(edits []Edit) Level {
+	return slices.MinFunc(edits, func(a, b Edit) int { return cmp.Compare(a.Level, b.Level) }).Level
+}
+
+// isSame reports whether two effects differ at most in their values.
+func (e Effect) isSame(other Effect) bool {
+	e.Difference = other.Difference
+	return e == other
+}
+
+// by names the edits of an effect that needs several.
+func (e Effect) by(edits []Edit) Effect {
+	if len(edits) > 1 {
+		e.Difference += ", by the planned changes of " + placesOf(edits)
+	}
+	return e
 }
 
 // BrokerOutage judges a change of the configs of a broker, or of the cluster default, for outages and lockouts. It gets
 // one change for each broker. title names the entity in messages.
 func BrokerOutage(object, title string, changes []ConfigChange) []Finding {
-	var outages, lockouts []Effect
+	var effects []Effect
 	for _, c := range changes {
-		outages = append(outages, c.Effects(Outage)...)
+		effects = append(effects, c.brokerEffects()...)
+	}
+	return brokerFindings(object, title, effects)
+}
 
-		for _, l := range c.listeners() {
-			view := c.forListener(l)
-			outages = append(outages, view.Effects(Outage)...)
-			if l.isOwn {
-				lockouts = append(lockouts, view.Effects(Lockout)...)
-			}
+// brokerEffects returns the outages and the lockouts of one broker.
+func (c ConfigChange) brokerEffects() []Effect {
+	effects := c.Effects(Outage)
+	for _, l := range c.listeners() {
+		view := c.forListener(l)
+		effects = append(effects, view.Effects(Outage)...)
+		if l.isOwn {
+			effects = append(effects, view.Effects(Lockout)...)
 		}
 	}
-	return append(interruptions(Outage, object, title, outages), interruptions(Lockout, object, title, lockouts)...)
+	return effects
+}
+
+func brokerFindings(object, title string, effects []Effect) []Finding {
+	var findings []Finding
+	for _, name := range []Name{Outage, Lockout} {
+		ofRisk := slices.DeleteFunc(slices.Clone(effects), func(e Effect) bool { return e.Risk != name })
+		findings = append(findings, interruptions(name, object, title, ofRisk)...)
+	}
+	return findings
 }
 
 // ConfigsNotRead returns the finding for a change of configs whose present values could not be read.

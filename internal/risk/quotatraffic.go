@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
@@ -15,36 +15,20 @@ import (
 const (
 	// A quota that is lowered by more than steepCut gets a note, if nothing shows the traffic of its clients.
 	steepCut = 10
-	// Brokers average a client's rate over 11 seconds, which is about four times TrafficWindow. With overload times the
-	// quota, even a burst that ends with the window is above it.
-	overload = 5
+	// quotaWindow is the time over which brokers average the rate of a client by default.
+	quotaWindow = 11 * time.Second
 )
 
-// SoleWriters returns, by the name of a user, the topics that ACLs let only this user write. Kafka does not say which
-// principal a producer has, so this is the only link from a quota to traffic.
-func SoleWriters(acls []ACL, topics []string) map[string][]string {
-	authorizer := NewAuthorizer(acls, Self{})
-
-	byUser := map[string][]string{}
-	for _, topic := range topics {
-		var writer string
-		hasSeveral := authorizer.anyOn(scope{"Topic", literal, topic}, func(acl ACL) bool {
-			if acl.Permission != allow || !acl.decides("Write") || isOfAdministrator(acl) {
-				return false
-			}
-			writer = cmp.Or(writer, acl.Principal)
-			return acl.Principal != writer || writer == everyone
-		})
-		if user, isUser := strings.CutPrefix(writer, "User:"); isUser && !hasSeveral {
-			byUser[user] = append(byUser[user], topic)
-		}
-	}
-	return byUser
-}
-
-// isOfAdministrator reports whether an ACL gives one user all rights on all topics, which a super user has without one.
-func isOfAdministrator(acl ACL) bool {
-	return acl.Operation == "All" && acl.scope().isAll() && acl.Principal != everyone
+// Writers has the topics that ACLs let the users of a quota write. Kafka does not say which principal a producer has,
+// and a quota counts the bytes of requests and not those on the disk. So their traffic proves no harm.
+type Writers struct {
+	// Topics has the topics by the name of a user, and Writes has them by their own names, with sizes.
+	Topics map[string][]string
+	Writes map[string]Writes
+	// Recompressed has the topics with recent records for which Recompresses holds.
+	Recompressed []string
+	// NotRead says why topics may be missing, with the remedy.
+	NotRead string
 }
 
 // Lowers reports whether a quota gets a lower value that Findings has nothing to say about.
@@ -53,34 +37,47 @@ func (c QuotaChange) Lowers(key string) bool {
 	return will >= minByteRate && (was == 0 || will < was)
 }
 
-// TrafficFindings compares lower byte rates with the traffic. topics has, for each user whom the entity's ProducerRate
-// limits, the topics that only this user may write. It may be empty.
-func (c QuotaChange) TrafficFindings(topics map[string][]string, traffic Traffic) []Finding {
+// TrafficFindings compares lower byte rates with the traffic of the last hour.
+func (c QuotaChange) TrafficFindings(writers Writers) []Finding {
 	var findings []Finding
-	for _, key := range []string{ProducerRate, consumerRate} {
-		if !c.Lowers(key) {
-			continue
-		}
-
-		var busiest userLoad
-		if key == ProducerRate {
-			busiest = busiestOf(topics, traffic)
-		}
-
-		switch was, will := c.Was[key], c.Will[key]; {
-		case busiest.rate >= overload*will:
-			findings = append(findings, Harm(Outage, "quota/"+c.Entity, fmt.Sprintf("Quota of %q is far below its traffic", c.Entity),
-				fmt.Sprintf("%s. %s Brokers hold its producers back until their records time out. Set a higher rate.", c.difference(key), busiest)))
-		case busiest.rate > will:
-			findings = append(findings, Note("Quota is below the present traffic", fmt.Sprintf(
-				"For %q, %s. %s If that lasts, its producers fall behind and time out.", c.Entity, c.difference(key), busiest)))
-		case was > steepCut*will && busiest.rate == 0:
-			findings = append(findings, Note("Much lower quota may stop its clients", fmt.Sprintf(
-				"For %q, %s. The provider does not know the traffic of these clients. If they need more, producers time out "+
-					"and consumers fall behind.", c.Entity, c.difference(key))))
-		}
+	if c.Lowers(ProducerRate) {
+		findings = c.belowTraffic(writers)
+	}
+	if c.Lowers(consumerRate) {
+		findings = append(findings, c.muchLower(consumerRate)...)
 	}
 	return findings
+}
+
+func (c QuotaChange) belowTraffic(writers Writers) []Finding {
+	const remedy = "Compare the rate with the metrics of the brokers before you apply."
+	change := fmt.Sprintf("For %q, %s.", c.Entity, c.difference(ProducerRate))
+
+	switch busiest, missing := writers.busiest(), writers.missing(); {
+	case busiest.rate > c.Will[ProducerRate]:
+		return []Finding{Note("Quota is below the recent traffic", fmt.Sprintf(
+			"%s %s If these are the user's records, its producers fall behind and time out. %s", change, busiest, remedy))}
+	case len(writers.Recompressed) > 0:
+		return []Finding{Note("Quota may be below the recent traffic", fmt.Sprintf(
+			"%s Brokers compress the records of %s again, so the stored sizes do not show how much producers send. "+
+				"If they send more, they fall behind and time out. %s", change, display.TopicList(writers.Recompressed), remedy))}
+	case missing != "":
+		question := fmt.Sprintf("whether %s of %q is below its traffic", ProducerRate, c.Entity)
+		return []Finding{NotChecked(Outage, "quota/"+c.Entity, question, missing)}
+	case busiest.rate == 0:
+		return c.muchLower(ProducerRate)
+	default:
+		return nil
+	}
+}
+
+func (c QuotaChange) muchLower(key string) []Finding {
+	if c.Was[key] <= steepCut*c.Will[key] {
+		return nil
+	}
+	return []Finding{Note("Much lower quota may stop its clients", fmt.Sprintf(
+		"For %q, %s. The provider does not know the traffic of these clients. If they need more, producers time out "+
+			"and consumers fall behind. Compare the rate with the metrics of the brokers before you apply.", c.Entity, c.difference(key)))}
 }
 
 func (c QuotaChange) difference(key string) string {
@@ -93,7 +90,16 @@ func (c QuotaChange) difference(key string) string {
 
 func perSecond(bytes float64) string { return display.Bytes(int64(min(bytes, 1<<62))) + "/s" }
 
-// userLoad is what one user writes to one broker, which is what a quota limits.
+// missing returns the first reason why a part of the traffic is unknown, or "".
+func (w Writers) missing() string {
+	reason := w.NotRead
+	for _, topic := range slices.Sorted(maps.Keys(w.Writes)) {
+		reason = cmp.Or(reason, w.Writes[topic].NotRead, w.Writes[topic].SizesNotRead)
+	}
+	return reason
+}
+
+// userLoad is the most that one user writes to one broker, which is what a quota limits.
 type userLoad struct {
 	user   string
 	broker int32
@@ -102,23 +108,24 @@ type userLoad struct {
 }
 
 func (l userLoad) String() string {
-	return fmt.Sprintf("During this plan, broker %d got %s for %s, which only user %q and administrators may write.",
+	return fmt.Sprintf("In the last hour, broker %d got about %s for %s, which user %q may write.",
 		l.broker, perSecond(l.rate), display.TopicList(l.topics), l.user)
 }
 
-func busiestOf(topics map[string][]string, traffic Traffic) userLoad {
+func (w Writers) busiest() userLoad {
 	var busiest userLoad
-	for _, user := range slices.Sorted(maps.Keys(topics)) {
+	for _, user := range slices.Sorted(maps.Keys(w.Topics)) {
 		byBroker := map[int32]userLoad{}
-		for _, topic := range topics[user] {
-			for _, flow := range traffic.Flows[topic] {
-				if flow.Bytes == 0 {
+		for _, topic := range w.Topics[user] {
+			for _, p := range w.Writes[topic].Partitions {
+				rate := observed{p, w.Writes[topic].At}.rate()
+				if rate == 0 {
 					continue
 				}
 
-				sum := byBroker[flow.Leader]
-				sum = userLoad{user, flow.Leader, slices.Compact(append(sum.topics, topic)), sum.rate + float64(flow.Bytes)/traffic.Lasted.Seconds()}
-				byBroker[flow.Leader] = sum
+				sum := byBroker[p.Leader]
+				sum = userLoad{user, p.Leader, slices.Compact(append(sum.topics, topic)), sum.rate + rate}
+				byBroker[p.Leader] = sum
 				if sum.rate > busiest.rate {
 					busiest = sum
 				}
@@ -126,4 +133,19 @@ func busiestOf(topics map[string][]string, traffic Traffic) userLoad {
 		}
 	}
 	return busiest
+}
+
+// rate returns the bytes per second between the first and the last record of the last hour, if all records are
+// equally large.
+func (p observed) rate() float64 {
+	if p.End <= p.Start || !p.writes().Recent() {
+		return 0
+	}
+
+	last := p.Newest.Time
+	if last.IsZero() {
+		last = p.readAt
+	}
+	share := float64(p.End-max(p.FirstRecent.Offset, p.Start)) / float64(p.End-p.Start)
+	return share * float64(p.Bytes) / min(max(last.Sub(p.FirstRecent.Time), quotaWindow), RecentWindow).Seconds()
 }

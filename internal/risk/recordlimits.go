@@ -5,7 +5,6 @@ package risk
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -22,31 +21,32 @@ type limitRule struct {
 	key string
 	// floor reports the values that stop any producer.
 	floor floor
-	// suspects reports whether the partition may exceed the limit, so that judge needs the traffic.
-	suspects func(limit int64, p observed) bool
-	judge    func(limit int64, p observed) (reason string, certain bool)
+	// judge returns an empty reason if the partition shows no sign of records beyond the limit.
+	judge func(l limit, p observed) (reason string, certain bool)
 }
 
 // limitRules is the table of the rules that compare configs with records.
 var limitRules = []limitRule{
-	{maxMessageBytes, batchSize, hasRecords, tooLarge},
-	{timestampBefore, recordAge, isBehind, tooOld},
-	{timestampAfter, clockSkew, isAhead, tooFarAhead},
-	{timestampDifference, recordAge, isBehind, tooOld},
-	{timestampDifference, recordAge, isAhead, tooFarAhead},
+	{maxMessageBytes, batchSize, tooLarge},
+	{timestampBefore, recordAge, tooOld},
+	{timestampAfter, clockSkew, tooFarAhead},
+	{timestampDifference, recordAge, tooOld},
+	{timestampDifference, recordAge, tooFarAhead},
 }
 
-// observed has all facts about one partition.
+// observed has the facts about one partition, and the time at which they were read.
 type observed struct {
 	PartitionWrites
-	flow Flow
-	// watchedFrom is the start of the flow, and readAt the time of PartitionWrites.
-	watchedFrom, readAt time.Time
+	readAt time.Time
+}
+
+func (p observed) writes() Writes {
+	return Writes{Partitions: []PartitionWrites{p.PartitionWrites}, At: p.readAt}
 }
 
 // LimitKeys returns the topic configs that RecordLimits reads.
 func LimitKeys() []string {
-	keys := []string{timestampType}
+	keys := []string{timestampType, Compression, segmentBytes}
 	for _, rule := range limitRules {
 		keys = append(keys, rule.key)
 	}
@@ -66,76 +66,93 @@ type RecordLimits struct {
 	lowered []loweredLimit
 }
 
+// limit is a new value, with the configs that say how to compare it with stored records.
+type limit struct {
+	value, segmentBytes int64
+	isRecompressed      bool
+}
+
 type loweredLimit struct {
-	limitRule
-	value      int64
+	limit
+	// rule is an index of limitRules.
+	rule       int
 	difference string
-	// leader is the broker that has the limit, or anyLeader.
-	leader int32
+	// leaders are the brokers that have the limit. AnyBroker stands for all.
+	leaders []int32
 }
 
-const anyLeader = -1
-
-// LimitsByConfigs returns the limits that a change of a topic's configs lowers.
-func LimitsByConfigs(topic string, c ConfigChange) RecordLimits {
-	return RecordLimits{topic, c.loweredLimits(anyLeader, nil)}
+// isWithin reports whether another limit rejects at least the same records.
+func (l loweredLimit) isWithin(other loweredLimit) bool {
+	return l.rule == other.rule && l.value >= other.value
 }
 
-// LimitsByDefaults returns the limits that the changes of brokers lower for a topic with these configs of its own.
-func LimitsByDefaults(topic string, own Values, byBroker map[int32]ConfigChange) RecordLimits {
-	limits := RecordLimits{Topic: topic}
-	for _, id := range slices.Sorted(maps.Keys(byBroker)) {
-		limits.lowered = append(limits.lowered, byBroker[id].loweredLimits(id, own)...)
+// RecordLimits returns the limits that the planned edit lowers at each broker, alone or together with other edits.
+func (c Inheritance) RecordLimits() RecordLimits {
+	limits := RecordLimits{Topic: c.Topic}
+	for _, id := range c.brokerIDs() {
+		judge := func(edits []Edit) []loweredLimit { return c.change(id, edits).loweredLimits() }
+
+		for edits, found := range added(c, id, judge, loweredLimit.isWithin) {
+			if len(edits) > 1 {
+				found.difference += ", by the planned changes of " + placesOf(edits)
+			}
+
+			i := slices.IndexFunc(limits.lowered, func(o loweredLimit) bool {
+				return o.rule == found.rule && o.limit == found.limit && o.difference == found.difference
+			})
+			if i < 0 {
+				i, limits.lowered = len(limits.lowered), append(limits.lowered, found)
+			}
+			limits.lowered[i].leaders = append(limits.lowered[i].leaders, id)
+		}
 	}
 	return limits
 }
 
-func (c ConfigChange) loweredLimits(leader int32, own Values) []loweredLimit {
-	stamping, hasOwn := own[timestampType]
-	if !hasOwn {
-		stamping = c.will(timestampType)
-	}
+// MayLowerLimits reports whether the planned edit of brokers lowers a limit for any topic that inherits it.
+func (c Inheritance) MayLowerLimits() bool {
+	c.Own = Values{timestampType: "CreateTime"}
+	return c.RecordLimits().NeedsWrites()
+}
+
+func (c ConfigChange) loweredLimits() []loweredLimit {
+	segment, _ := configset.Integer(c.was(segmentBytes))
 
 	var lowered []loweredLimit
-	for _, rule := range limitRules {
+	for i, rule := range limitRules {
 		was, _ := configset.Integer(c.was(rule.key))
 		will, isNumber := configset.Integer(c.will(rule.key))
-		_, isOverridden := own[rule.key]
-		isIgnored := rule.key != maxMessageBytes && stamping == logAppendTime
+		isIgnored := rule.key != maxMessageBytes && !checksTimestamps(c)
 
-		if isNumber && will < was && will >= rule.floor.works && !isOverridden && !isIgnored {
-			lowered = append(lowered, loweredLimit{rule, will, c.difference(rule.key), leader})
+		if isNumber && will < was && will >= rule.floor.works && !isIgnored {
+			value := limit{value: will, segmentBytes: segment, isRecompressed: Recompresses(c.was(Compression))}
+			lowered = append(lowered, loweredLimit{limit: value, rule: i, difference: c.difference(rule.key)})
 		}
 	}
 	return lowered
 }
 
+// Compression is the config with the codec in which brokers store batches.
+const Compression = "compression.type"
+
+// Recompresses reports whether brokers with this value of Compression may store fewer bytes than they receive.
+func Recompresses(codec string) bool {
+	return !slices.Contains([]string{"", "producer", "uncompressed"}, codec)
+}
+
 // NeedsWrites reports whether the change lowers any limit.
 func (l RecordLimits) NeedsWrites() bool { return len(l.lowered) > 0 }
 
-// NeedsTraffic reports whether the records may exceed a limit.
-func (l RecordLimits) NeedsTraffic(w Writes) bool {
-	return slices.ContainsFunc(l.lowered, func(limit loweredLimit) bool {
-		return len(limit.suspected(w, nil, w.At)) > 0
-	})
-}
+// NeedsSizes reports whether the findings need Writes.WithSizes.
+func (l RecordLimits) NeedsSizes() bool { return slices.ContainsFunc(l.lowered, loweredLimit.isSize) }
 
-func (l loweredLimit) suspected(w Writes, flows map[int32]Flow, watchedFrom time.Time) []observed {
-	var found []observed
-	for _, writes := range w.Partitions {
-		p := observed{writes, flows[writes.ID], watchedFrom, w.At}
-		if (l.leader == anyLeader || l.leader == p.Leader) && l.suspects(l.value, p) {
-			found = append(found, p)
-		}
-	}
-	return found
-}
+func (l loweredLimit) isSize() bool { return limitRules[l.rule].key == maxMessageBytes }
 
-// Findings judges the limits. The writes must be from after the traffic, which is needed if NeedsTraffic says so.
-func (l RecordLimits) Findings(w Writes, t Traffic) []Finding {
+// Findings judges the limits.
+func (l RecordLimits) Findings(w Writes) []Finding {
 	var effects []Effect
 	for _, limit := range l.lowered {
-		if effect, applies := limit.effect(l.Topic, w, t); applies {
+		if effect, applies := limit.effect(w); applies {
 			effects = append(effects, effect)
 		}
 	}
@@ -144,64 +161,66 @@ func (l RecordLimits) Findings(w Writes, t Traffic) []Finding {
 		return []Finding{Harm(Outage, l.Topic, fmt.Sprintf("Topic %q will reject the records of its producers", l.Topic),
 			harm+"\nSet a higher value, or change the producers first.")}
 	}
-	return notesOf(fmt.Sprintf("topic %q", l.Topic), effects)
+
+	title := fmt.Sprintf("topic %q", l.Topic)
+	findings := notesOf(title, effects)
+	if unchecked := linesOf(effects, func(e Effect) bool { return e.unchecked }); unchecked != "" {
+		findings = append(findings, LimitsNotRead(l.Topic, title, unchecked))
+	}
+	return findings
 }
 
 // effect describes one partition that certainly exceeds the limit, or else one that may.
-func (l loweredLimit) effect(topic string, w Writes, t Traffic) (Effect, bool) {
-	doubt := Effect{Difference: l.difference, Harmless: true, summary: "New limit may reject records like the stored ones"}
-	suspected := l.suspected(w, t.Flows[topic], t.Began)
-	for _, p := range suspected {
-		reason, certain := l.judge(l.value, p)
+func (l loweredLimit) effect(w Writes) (Effect, bool) {
+	doubt, missing := "", w.NotRead
+	for _, p := range w.Partitions {
+		if !slices.Contains(l.leaders, p.Leader) && !slices.Contains(l.leaders, AnyBroker) {
+			continue
+		}
+
+		reason, certain := limitRules[l.rule].judge(l.limit, observed{p, w.At})
 		if certain {
 			return Effect{Difference: l.difference, Reason: reason}, true
 		}
-		doubt.Reason = cmp.Or(doubt.Reason, reason)
+		doubt = cmp.Or(doubt, reason)
+		if l.isSize() && p.End > p.Start && p.Bytes == 0 {
+			missing = cmp.Or(missing, w.SizesNotRead)
+		}
 	}
 
-	missing := w.NotRead
-	if l.key == maxMessageBytes && len(suspected) > 0 {
-		missing = cmp.Or(missing, t.SizesNotRead)
+	if doubt != "" {
+		return Effect{Difference: l.difference, Reason: doubt + " Check the producers before you apply.", Harmless: true,
+			summary: "New limit may reject records like the stored ones"}, true
 	}
-	if doubt.Reason == "" && missing != "" {
-		doubt.summary, doubt.Reason = limitNotCompared, "The provider did not compare this with all records: "+missing
-	}
-	return doubt, doubt.Reason != ""
+	return Effect{Difference: l.difference, Reason: display.Capitalize(missing), unchecked: true}, missing != ""
 }
 
-const limitNotCompared = "New limit was not compared with the records"
-
-// LimitsNotRead returns the note for limits whose present values could not be read. title names the entity.
-func LimitsNotRead(title, reason string) Finding {
-	return Note(limitNotCompared, fmt.Sprintf("The provider did not check whether the new limits of %s reject records: %s", title, reason))
+// LimitsNotRead returns the finding for limits that could not be compared with the records. title names the entity.
+func LimitsNotRead(object, title, reason string) Finding {
+	return NotChecked(Outage, object, "whether the new limits of "+title+" reject records", reason)
 }
-
-func hasRecords(_ int64, p observed) bool { return p.End > p.Start }
 
 // tooLarge: a producer can split a batch, but not a record. Gaps from compaction, transaction markers and tiered storage
-// only lower the bytes per offset, so an average above the limit is proof. A log also has the bytes of records before
-// its start offset, so the proof from the whole log needs a start of 0.
-func tooLarge(limit int64, p observed) (string, bool) {
-	const rejected = " Kafka rejects such records (MESSAGE_TOO_LARGE)."
-
-	// One more record may be on the disk and not yet committed.
-	written := p.flow.Bytes / (p.flow.End - p.flow.From + 1)
-	stored := p.flow.Size / max(p.End-p.Start, 1)
-	isAllRecent := p.FirstRecent.Offset == 0 && p.readAt.Sub(p.FirstRecent.Time).Abs() <= RecentWindow
+// only lower the bytes per offset, so an average above the limit shows records that are too large. Brokers also compare
+// the limit with the batch that arrives, which may be larger than the one that they store.
+func tooLarge(l limit, p observed) (string, bool) {
+	if p.End <= p.Start {
+		return "", false
+	}
+	stored, proven, writes := p.Bytes/(p.End-p.Start), p.leastRecordSize(l.segmentBytes), p.writes()
 
 	switch {
-	case p.flow.grew() && written > limit:
-		return fmt.Sprintf("The records that partition %d got during this plan have at least %s on average.%s",
-			p.ID, display.Bytes(written), rejected), true
-	case stored <= limit:
-		return "", false
-	case isAllRecent:
-		last := Writes{Partitions: []PartitionWrites{p.PartitionWrites}, At: p.readAt}.LastWrite()
-		return fmt.Sprintf("The records that partition %d got in the last hour have at least %s on average. It got one %s.%s",
-			p.ID, display.Bytes(stored), last, rejected), true
-	default:
+	case proven > l.value && writes.Recent():
+		return fmt.Sprintf("The records of partition %d have at least %s on average, and it got one %s. "+
+			"Kafka rejects such records (MESSAGE_TOO_LARGE).", p.ID, display.Bytes(proven), writes.LastWrite()), true
+	case stored > l.value:
 		return fmt.Sprintf("Partition %d stores %s for each of its records. If producers still write records of this size, "+
 			"Kafka rejects them.", p.ID, display.Bytes(stored)), false
+	case l.isRecompressed && writes.MaybeRecent():
+		return "Brokers compress the records again (" + Compression + "), so the stored sizes do not show how large a batch " +
+			"is when it arrives. Kafka rejects a batch that arrives with more bytes than the limit.", false
+	default:
+		return "", false
 	}
 }
 
@@ -211,40 +230,33 @@ func beyond(limit int64) time.Duration {
 	return time.Duration(min(limit, longest))*time.Millisecond + clockTolerance
 }
 
-const rejectedTimestamp = " Kafka rejects such records (INVALID_TIMESTAMP)."
-
-func isBehind(limit int64, p observed) bool {
-	return !p.Newest.Time.IsZero() && p.watchedFrom.Sub(p.Newest.Time) > beyond(limit)
-}
-
-// tooOld: old timestamps alone may be those of an idle partition. If it grows, its new records have them.
-func tooOld(_ int64, p observed) (string, bool) {
-	age := roughly(p.readAt.Sub(p.Newest.Time))
-	if p.flow.grew() {
-		return fmt.Sprintf("Partition %d got records during this plan, and its newest timestamp is %s old.%s",
-			p.ID, age, rejectedTimestamp), true
+// tooOld: old timestamps may be those of an idle partition. Kafka does not store when a record arrived.
+func tooOld(l limit, p observed) (string, bool) {
+	age := p.readAt.Sub(p.Newest.Time)
+	if p.Newest.Time.IsZero() || age <= beyond(l.value) {
+		return "", false
 	}
-	return fmt.Sprintf("The newest timestamp of partition %d is %s old, and the plan saw no new record. If producers "+
-		"write timestamps of this age, Kafka rejects them.", p.ID, age), false
+	return fmt.Sprintf("The newest timestamp of partition %d is %s old. If producers write timestamps of this age, "+
+		"Kafka rejects their records.", p.ID, roughly(age)), false
 }
 
-func isAhead(limit int64, p observed) bool { return p.furthest().Time.Sub(p.readAt) > beyond(limit) }
-
-// tooFarAhead: a timestamp in the future was at least as far ahead when it was written. One with other records after it
-// may be a single mistake.
-func tooFarAhead(limit int64, p observed) (string, bool) {
+// tooFarAhead: a timestamp in the future was at least as far ahead when it was written. It may be a single mistake if
+// more than a quarter of the recent records came after it. To count only the very last record would make the verdict
+// depend on which of several producers has just written.
+func tooFarAhead(l limit, p observed) (string, bool) {
 	record := p.furthest()
-	fact := fmt.Sprintf("a timestamp %s ahead, at offset %d.", roughly(record.Time.Sub(p.readAt)), record.Offset)
-
-	switch {
-	case p.flow.grew() && record.Offset >= p.flow.From:
-		return fmt.Sprintf("During this plan, partition %d got a record with %s%s", p.ID, fact, rejectedTimestamp), true
-	case record.Offset >= p.End-1, p.recordsAhead(limit) >= p.End-record.Offset:
-		return fmt.Sprintf("The last records of partition %d include one with %s%s", p.ID, fact, rejectedTimestamp), true
-	default:
-		return fmt.Sprintf("Partition %d has an earlier record with %s If producers still write such timestamps, "+
-			"Kafka rejects them.", p.ID, fact), false
+	if record.Time.Sub(p.readAt) <= beyond(l.value) {
+		return "", false
 	}
+
+	fact := fmt.Sprintf("a timestamp %s ahead, at offset %d.", roughly(record.Time.Sub(p.readAt)), record.Offset)
+	later := p.End - 1 - record.Offset
+	if later <= (p.End-p.FirstRecent.Offset)/4 || p.recordsAhead(l.value) > later {
+		return fmt.Sprintf("The last records of partition %d include one with %s "+
+			"Kafka rejects such records (INVALID_TIMESTAMP).", p.ID, fact), true
+	}
+	return fmt.Sprintf("Partition %d has an earlier record with %s If producers still write such timestamps, "+
+		"Kafka rejects them.", p.ID, fact), false
 }
 
 // recordsAhead counts the records of the producers whose last timestamp is beyond the limit. Timestamps do not show

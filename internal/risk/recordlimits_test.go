@@ -40,82 +40,86 @@ func TestRecentWrites(t *testing.T) {
 }
 
 var openLimits = Values{
-	maxMessageBytes: "1048588", timestampType: "CreateTime", timestampBefore: "9223372036854775807",
+	maxMessageBytes: "1048588", segmentBytes: "10000000", timestampType: "CreateTime", timestampBefore: "9223372036854775807",
 	timestampAfter: "9223372036854775807", timestampDifference: "9223372036854775807",
+}
+
+// limitsOf returns the limits of a topic that sets configs such as "a=1 b=2".
+func limitsOf(own Values, configs string) RecordLimits {
+	_, set := setting(Values{}, configs)
+	brokers := map[int32]Layers{AnyBroker: {StaticLevel: openLimits}}
+	return Inheritance{Topic: "t", Own: own, Brokers: brokers, Planned: Edit{Set: set}}.RecordLimits()
 }
 
 func TestRecordLimits(t *testing.T) {
 	const size, old, ahead = "max.message.bytes=102400", "message.timestamp.before.max.ms=3600000", "message.timestamp.after.max.ms=60000"
 	const outage, day = "outage:t", 24 * time.Hour
 
-	fresh := PartitionWrites{End: 10, FirstRecent: stampAt(0, -time.Minute), Newest: stampAt(9, 0)}
-	mostlyOld := PartitionWrites{End: 10, FirstRecent: stampAt(9, 0), Newest: stampAt(9, 0)}
-	truncated := PartitionWrites{Start: 990, End: 1000, FirstRecent: stampAt(990, 0), Newest: stampAt(999, 0)}
+	written := func(start, end, bytes int64) PartitionWrites {
+		return PartitionWrites{Start: start, End: end, Bytes: bytes, FirstRecent: stampAt(end-1, 0), Newest: stampAt(end-1, 0)}
+	}
 	newest := func(offset int64, fromNow time.Duration) PartitionWrites {
-		return PartitionWrites{End: 10, Newest: stampAt(offset, fromNow)}
+		return PartitionWrites{End: 10, Bytes: 2e6, Newest: stampAt(offset, fromNow)}
 	}
 	oneBatch := newest(0, day)
 	oneBatch.Producers = []Producer{{Last: oneBatch.Newest.Time, Records: 10}}
-	idle, growing := Flow{From: 10, End: 10}, Flow{From: 5, End: 10}
+	zstd := Values{Compression: "zstd"}
 
 	for name, c := range map[string]struct {
+		own     Values
 		configs string
 		writes  PartitionWrites
-		flow    Flow
 		want    string
 	}{
-		"large records":             {size, fresh, Flow{From: 10, End: 10, Size: 2e6}, outage},
-		"small records":             {size, fresh, Flow{From: 5, End: 10, Size: 500, Bytes: 500}, ""},
-		"large ones long ago":       {size, mostlyOld, Flow{From: 10, End: 10, Size: 2e6}, "note"},
-		"large ones after small":    {size, mostlyOld, Flow{From: 5, End: 10, Size: 500, Bytes: 1e6}, outage},
-		"one is not committed yet":  {size, mostlyOld, Flow{From: 9, End: 10, Bytes: 120_000}, ""},
-		"bytes of deleted records":  {size, truncated, Flow{From: 1000, End: 1000, Size: 2e6}, "note"},
-		"higher size":               {"max.message.bytes=2000000", fresh, Flow{From: 10, End: 10, Size: 3e7}, ""},
-		"size below the floor":      {"max.message.bytes=10", fresh, Flow{From: 10, End: 10, Size: 2e6}, ""},
-		"old records arrive":        {old, newest(9, -day), growing, outage},
-		"idle topic":                {old, newest(9, -day), idle, "note"},
-		"young records arrive":      {old, newest(9, -time.Minute), growing, ""},
-		"the broker sets the time":  {old + " message.timestamp.type=LogAppendTime", newest(9, -day), growing, ""},
-		"a limit of 300 years":      {"message.timestamp.before.max.ms=9460800000000", newest(9, -day), growing, ""},
-		"difference, old":           {"message.timestamp.difference.max.ms=3600000", newest(9, -day), growing, outage},
-		"difference, ahead":         {"message.timestamp.difference.max.ms=3600000", newest(9, day), idle, outage},
-		"last record is ahead":      {ahead, newest(9, 30*time.Minute), idle, outage},
-		"one of several producers":  {ahead, newest(7, 30*time.Minute), growing, outage},
-		"first record is ahead":     {ahead, newest(0, 30*time.Minute), idle, "note"},
-		"all have one timestamp":    {ahead, oneBatch, idle, outage},
-		"within the clocks' margin": {ahead, newest(9, 65*time.Second), growing, ""},
+		"large records":             {nil, size, written(0, 10, 2e6), outage},
+		"small records":             {nil, size, written(0, 10, 500), ""},
+		"large ones long ago":       {nil, size, newest(9, -day), "note"},
+		"the first one is deleted":  {nil, size, written(1, 10, 2e6), outage},
+		"segments are deleted":      {nil, size, written(1e6, 1e6+1000, 2e8), outage},
+		"bytes of deleted records":  {nil, size, written(990, 1000, 2e6), "note"},
+		"recompressed":              {zstd, size, written(0, 10, 500), "note"},
+		"recompressed, and large":   {zstd, size, written(0, 10, 2e6), outage},
+		"recompressed, and idle":    {zstd, size, PartitionWrites{End: 10, Bytes: 500}, ""},
+		"higher size":               {nil, "max.message.bytes=2000000", written(0, 10, 3e7), ""},
+		"size below the floor":      {nil, "max.message.bytes=10", written(0, 10, 2e6), ""},
+		"old records":               {nil, old, newest(9, -day), "note"},
+		"young records":             {nil, old, newest(9, -time.Minute), ""},
+		"the broker sets the time":  {nil, old + " message.timestamp.type=LogAppendTime", newest(9, -day), ""},
+		"a limit of 300 years":      {nil, "message.timestamp.before.max.ms=9460800000000", newest(9, -day), ""},
+		"difference, old":           {nil, "message.timestamp.difference.max.ms=3600000", newest(9, -day), "note"},
+		"difference, ahead":         {nil, "message.timestamp.difference.max.ms=3600000", newest(9, day), outage},
+		"last record is ahead":      {nil, ahead, newest(9, 30*time.Minute), outage},
+		"one of several producers":  {nil, ahead, newest(7, 30*time.Minute), outage},
+		"first record is ahead":     {nil, ahead, newest(0, 30*time.Minute), "note"},
+		"all have one timestamp":    {nil, ahead, oneBatch, outage},
+		"within the clocks' margin": {nil, ahead, newest(9, 65*time.Second), ""},
 	} {
-		change, _ := setting(openLimits, c.configs)
-		limits, writes := LimitsByConfigs("t", change), Writes{Partitions: []PartitionWrites{c.writes}, At: planTime}
-		traffic := Traffic{Began: planTime, Flows: map[string]map[int32]Flow{"t": {0: c.flow}}}
-
-		if got := verdicts(limits.Findings(writes, traffic)); got != c.want || got != "" && !limits.NeedsTraffic(writes) {
-			t.Errorf("%s: %q, want %q; watches: %t", name, got, c.want, limits.NeedsTraffic(writes))
+		writes := Writes{Partitions: []PartitionWrites{c.writes}, At: planTime}
+		if got := verdicts(limitsOf(c.own, c.configs).Findings(writes)); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 }
 
 func TestRecordLimitsSayWhatWasNotRead(t *testing.T) {
-	change, _ := setting(openLimits, "max.message.bytes=102400")
-	limits := LimitsByConfigs("t", change)
+	limits := limitsOf(nil, "max.message.bytes=102400")
 
 	for reason, findings := range map[string][]Finding{
-		"no leader": limits.Findings(Writes{NotRead: "no leader"}, Traffic{}),
-		"no sizes":  limits.Findings(Writes{Partitions: []PartitionWrites{{End: 1}}}, Traffic{SizesNotRead: "no sizes"}),
+		"No leader": limits.Findings(Writes{NotRead: "no leader"}),
+		"No sizes":  limits.Findings(Writes{Partitions: []PartitionWrites{{End: 1}}, SizesNotRead: "no sizes"}),
 	} {
-		if verdicts(findings) != "note" || findings[0].Summary != limitNotCompared || !strings.Contains(findings[0].Detail, reason) {
+		if verdicts(findings) != "outage:t?" || !strings.Contains(findings[0].Detail, reason) {
 			t.Errorf("%s: %v", reason, findings)
 		}
 	}
 }
 
 func TestRecordLimitsOfBrokersApplyToThePartitionsThatTheyLead(t *testing.T) {
-	change, _ := setting(Values{"message.max.bytes": "1048588"}, "message.max.bytes=102400")
-	change.OfBroker = true
-	writes := Writes{Partitions: []PartitionWrites{{Leader: 2, End: 1, FirstRecent: stampAt(0, 0)}}, At: planTime}
-	traffic := Traffic{Flows: map[string]map[int32]Flow{"t": {0: {Size: 2e5}}}}
+	writes := Writes{Partitions: []PartitionWrites{{Leader: 2, End: 1, Bytes: 2e5, FirstRecent: stampAt(0, 0)}}, At: planTime}
 	verdict := func(broker int32, own Values) string {
-		return verdicts(LimitsByDefaults("t", own, map[int32]ConfigChange{broker: change}).Findings(writes, traffic))
+		edit := Edit{Level: BrokerLevel, Broker: broker, Set: Values{maxMessageBytes: "102400"}}
+		topic := Inheritance{Topic: "t", Own: own, Brokers: map[int32]Layers{broker: {StaticLevel: openLimits}}, Planned: edit}
+		return verdicts(topic.RecordLimits().Findings(writes))
 	}
 
 	if got := []string{verdict(2, nil), verdict(1, nil), verdict(2, Values{maxMessageBytes: "300000"})}; strings.Join(got, ",") != "outage:t,," {

@@ -8,9 +8,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 )
 
-// The configs that decide which records Kafka may delete. Others have no rule: segment.ms, segment.bytes and
-// min.cleanable.dirty.ratio only decide when it deletes those, and local.retention.ms and local.retention.bytes
-// only delete segments that tiered storage has.
+// The configs that decide which records Kafka may delete. Others have no rule: segment.ms, segment.bytes,
+// max.compaction.lag.ms and min.cleanable.dirty.ratio only decide when it deletes those, and local.retention.ms and
+// local.retention.bytes only delete segments that tiered storage has.
 const (
 	cleanupPolicy      = "cleanup.policy"
 	retentionMs        = "retention.ms"
@@ -30,6 +30,8 @@ type reach struct {
 	limit int64
 	// some says that Kafka deletes only a part of these records, which offsets cannot count.
 	some bool
+	// needsKeys says that compaction begins. Kafka then rejects records without a key, whatever their age.
+	needsKeys bool
 	// batchBytes is the most that one offset can take, 0 if it is unknown. It is for bySize in tiered storage.
 	batchBytes int64
 }
@@ -94,17 +96,8 @@ func moreCompaction(c ConfigChange) (Effect, bool) {
 	if c.will(minCompactionLag) == "" { // some platforms do not report it
 		effect.reach = olderThan(0)
 	}
+	effect.reach.needsKeys = true
 	return effect, true
-}
-
-const compactsSooner = "Kafka compacts more often, and deletes only records that it may delete already."
-
-// earlierCompaction: the maximum lag forces a compaction that Kafka was free to do at any time (KIP-354).
-func earlierCompaction(c ConfigChange) (Effect, bool) {
-	return Effect{
-		Reason:   compactsSooner,
-		Harmless: true,
-	}, c.lowersForCompaction(maxCompactionLag)
 }
 
 // shorterTombstones: a consumer that is further behind than delete.retention.ms keeps deleted keys forever.

@@ -71,11 +71,11 @@ func TestShortRetentionAheadOfAGroup(t *testing.T) {
 	}{
 		"stopped":               {0, 500, Group{Committed: offsets{0: 10}}, UnreadDataLoss, "no record now, and up to 500 records within 1 hour"},
 		"stopped, after a loss": {5, 500, Group{Committed: offsets{0: 10}}, UnreadDataLoss, "up to 5 records now, and up to 500"},
-		"stopped, with time":    {0, 500, Group{Committed: offsets{0: 500}}, "", "no record now"},
-		"stopped at the end":    {0, -1, Group{Committed: offsets{0: 1000}}, "", "no record now"},
-		"perhaps at a marker":   {0, -1, Group{Committed: offsets{0: 999}}, "", "no record now"},
-		"running":               {0, -1, Group{Members: 1, Committed: offsets{0: 10}}, "", "no record now"},
-		"without commits":       {0, -1, Group{Members: 1}, "", "no record now"},
+		"stopped, with time":    {0, 500, Group{Committed: offsets{0: 500}}, "", ""},
+		"stopped at the end":    {0, -1, Group{Committed: offsets{0: 1000}}, "", ""},
+		"perhaps at a marker":   {0, -1, Group{Committed: offsets{0: 999}}, "", ""},
+		"running":               {0, -1, Group{Members: 1, Committed: offsets{0: 10}}, "", ""},
+		"without commits":       {0, -1, Group{Members: 1}, "", ""},
 		"running, and too late": {950, -1, Group{Members: 1, Committed: offsets{0: 900}}, UnreadDataLoss, "has not read 50"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -20,6 +20,17 @@ type Writes struct {
 	NotRead    string
 	// At is the time of the reading.
 	At time.Time
+	// SizesNotRead says why PartitionWrites.Bytes may be missing, with the remedy.
+	SizesNotRead string
+}
+
+// WithSizes returns a copy with the bytes of each partition, and the reason why some may be missing.
+func (w Writes) WithSizes(bytes map[int32]int64, notRead string) Writes {
+	w.Partitions, w.SizesNotRead = slices.Clone(w.Partitions), notRead
+	for i, p := range w.Partitions {
+		w.Partitions[i].Bytes = bytes[p.ID]
+	}
+	return w
 }
 
 // PartitionWrites has the facts about one partition.
@@ -33,6 +44,18 @@ type PartitionWrites struct {
 	Newest Stamp
 	// Producers are the idempotent ones. They are read only if NeedsProducers says so, and if the principal may.
 	Producers []Producer
+	// Bytes is the size of the largest replica, 0 if it is unknown. Writes.WithSizes sets it.
+	Bytes int64
+}
+
+// leastRecordSize returns a size that the stored records certainly have on average. After DeleteRecords, which Kafka
+// Streams sends all the time, the first segment still has the bytes of records before the start offset.
+func (p PartitionWrites) leastRecordSize(segmentBytes int64) int64 {
+	least := p.Bytes / max(p.End, 1)
+	if segmentBytes > 0 {
+		least = max(least, (p.Bytes-segmentBytes)/max(p.End-p.Start, 1))
+	}
+	return least
 }
 
 // Producer has the last timestamp of a producer in a partition, and the number of its records there.

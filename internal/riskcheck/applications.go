@@ -4,104 +4,77 @@ package riskcheck
 
 import (
 	"context"
-	"maps"
 	"slices"
-	"sync"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// plannedLimits has the changes that add up: a topic that loses its own limit gets the lower one of its brokers. As in
-// plannedChanges, exactly one of two resources sees the other.
-type plannedLimits struct {
-	mu       sync.Mutex
-	defaults []risk.Defaults
-	// resets has the configs that each topic loses.
-	resets map[string][]string
-}
+// usersOf returns the groups whose members use a topic now. Kafka does not show the outputs and the global tables of a
+// Streams application.
+func usersOf(ctx context.Context, f *Facts, topic string) risk.Users {
+	groups, reason := f.Groups(ctx)
+	users, owner := risk.Users{NotRead: reason}, applicationOf(groups, topic)
 
-// PlanLimitResets records the configs that a topic loses, and returns the lower limits of brokers that are planned so far.
-func (f *Facts) PlanLimitResets(topic string, keys []string) []risk.Defaults {
-	p := &f.limits
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	if p.resets == nil {
-		p.resets = map[string][]string{}
-	}
-	p.resets[topic] = append(p.resets[topic], keys...)
-	return slices.Clone(p.defaults)
-}
-
-// PlanLimitDefaults records lower limits of brokers, and returns the configs that topics lose so far.
-func (f *Facts) PlanLimitDefaults(defaults risk.Defaults) map[string][]string {
-	p := &f.limits
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	p.defaults = append(p.defaults, defaults)
-	return maps.Clone(p.resets)
-}
-
-// CheckLimits reads the facts that lower limits on records need, and returns their findings.
-func (f *Facts) CheckLimits(ctx context.Context, limits risk.RecordLimits) []risk.Finding {
-	if !limits.NeedsWrites() {
-		return nil
-	}
-
-	writes := f.Writes(ctx, limits.Topic)[limits.Topic]
-	traffic := risk.Traffic{Began: writes.At}
-	if limits.NeedsTraffic(writes) {
-		traffic = f.Traffic(ctx)
-		writes = f.readWrites(ctx, []string{limits.Topic})[limits.Topic]
-		f.addProducers(ctx, limits.Topic, writes)
-	}
-	return limits.Findings(writes, traffic)
-}
-
-func (f *Facts) addProducers(ctx context.Context, topic string, writes risk.Writes) {
-	for i, p := range writes.Partitions {
-		if !p.NeedsProducers(writes.At) {
-			continue
-		}
-
-		producers, err := f.kafka.Producers(ctx, kafkaapi.Replica{Topic: topic, Partition: p.ID, Broker: p.Leader})
-		if err != nil {
-			return // most principals of plans lack READ, and the doubt stays a note
-		}
-		for _, producer := range producers {
-			writes.Partitions[i].Producers = append(writes.Partitions[i].Producers, risk.Producer(producer))
-		}
-	}
-}
-
-// Users returns the groups whose members use a topic now.
-func (f *Facts) Users(ctx context.Context, topic string) risk.Users {
-	applications, reason := f.StreamsUsing(ctx, topic)
-	users := risk.Users{NotRead: reason}
-	for _, group := range applications {
-		users.Streams = append(users.Streams, group.Name)
-	}
-
-	groups, _ := f.GroupsOf(ctx, topic)
 	for _, group := range groups {
-		if _, reads := group.Reads[topic]; reads && group.ProtocolType == "consumer" && !group.Streams {
+		_, reads := group.Reads[topic]
+		switch {
+		case group.Members == 0:
+		case streamsUses(group, topic):
+			users.Streams = append(users.Streams, group.Name)
+		case group == owner && mayHideTopics(group):
+			users.StreamsByName = append(users.StreamsByName, group.Name)
+		case reads && group.ProtocolType == "consumer" && !group.Streams:
 			users.Consumers = append(users.Consumers, group.Name)
 		}
 	}
 	return users
 }
 
-// ConnectGroups returns the groups of the Kafka Connect clusters that the principal can see.
-func (f *Facts) ConnectGroups(ctx context.Context) []string {
-	groups, _ := f.Groups(ctx)
+// streamsUses reports whether brokers show a group as a Streams application that uses a topic.
+func streamsUses(g *kafkaapi.ConsumerGroup, topic string) bool {
+	_, reads := g.Reads[topic]
 
-	var names []string
+	switch {
+	case g.ReadsUnknown:
+		// During a rebalance, a classic group shows neither its assignor nor its topics. Names and offsets remain.
+		isStreams := g.Streams
+		for committed := range g.Committed {
+			isStreams = isStreams || isStreamsTopic(g.Name, committed)
+		}
+		return isStreams && (reads || g.Committed[topic] != nil)
+	case g.ProtocolType == "streams":
+		return reads || slices.Contains(g.StreamsTopics, topic)
+	default:
+		return g.Streams && reads
+	}
+}
+
+// mayHideTopics reports whether a group may be a Streams application whose changelogs brokers do not show.
+func mayHideTopics(g *kafkaapi.ConsumerGroup) bool {
+	return g.ReadsUnknown || g.Streams && g.ProtocolType != "streams"
+}
+
+// applicationOf returns the group that a topic is named after like an internal topic of Kafka Streams, or nil. Of the
+// groups shop and shop-v1, shop-v1-counts-changelog belongs to the second, even if that has stopped.
+func applicationOf(groups []*kafkaapi.ConsumerGroup, topic string) *kafkaapi.ConsumerGroup {
+	var longest *kafkaapi.ConsumerGroup
+	for _, group := range groups {
+		mayBeStreams := group.Members == 0 || group.Streams || group.ReadsUnknown
+		if mayBeStreams && isStreamsTopic(group.Name, topic) && (longest == nil || len(group.Name) > len(longest.Name)) {
+			longest = group
+		}
+	}
+	return longest
+}
+
+// connectGroups returns the groups of the Kafka Connect clusters, and why some may be missing.
+func connectGroups(ctx context.Context, f *Facts) (names []string, reason string) {
+	groups, reason := f.Groups(ctx)
 	for _, group := range groups {
 		if group.ProtocolType == "connect" {
 			names = append(names, group.Name)
 		}
 	}
-	return names
+	return names, reason
 }

@@ -31,10 +31,10 @@ func (d TopicDeletion) offline(reason string) []risk.Finding {
 }
 
 func deletedRecords(ctx context.Context, f *Facts, d TopicDeletion) []risk.Finding {
-	findings := f.CheckLoss(ctx, d.loss())
+	findings := judgeLoss(ctx, f, d.loss())
 	switch {
 	case !findings[0].IsNote():
-	case len(f.Users(ctx, d.Topic).Streams) > 0:
+	case usersOf(ctx, f, d.Topic).HasStreams():
 		return nil // the note would call the topic unused
 	case d.IsProtected: // Terraform folds notes, and the plan has to name each protected topic
 		findings[0].Summary = fmt.Sprintf("All records of topic %q will be deleted", d.Topic)
@@ -43,5 +43,5 @@ func deletedRecords(ctx context.Context, f *Facts, d TopicDeletion) []risk.Findi
 }
 
 func deletedFromStreams(ctx context.Context, f *Facts, d TopicDeletion) []risk.Finding {
-	return f.Users(ctx, d.Topic).Deletion(d.Topic)
+	return usersOf(ctx, f, d.Topic).Deletion(d.Topic)
 }

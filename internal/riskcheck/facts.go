@@ -16,7 +16,6 @@ type Facts struct {
 	settings Settings
 
 	changes plannedChanges
-	limits  plannedLimits
 
 	aclChanges       plannedACLs
 	acls             lazy.Cell[listedACLs]
@@ -26,13 +25,17 @@ type Facts struct {
 	transactionalIDs lazy.Cell[transactionalIDs]
 
 	self         lazy.Cell[risk.Self]
-	BrokerLayers lazy.Map[int32, BrokerLayers]
+	brokerLayers lazy.Map[int32, brokerLayers]
 	offsetReader lazy.Cell[*kafkaapi.OffsetReader]
 	sizes        lazy.Cell[partitionSizes]
 	groupIndex   lazy.Cell[groupIndex]
 	writeReader  lazy.Cell[*kafkaapi.WriteReader]
 	writes       knownWrites
-	traffic      lazy.Cell[risk.Traffic]
+	quotas       lazy.Cell[allQuotas]
+
+	allTopics       lazy.Cell[allTopics]
+	allTopicConfigs lazy.Cell[allTopicConfigs]
+	allPartitions   lazy.Cell[map[string]kafkaapi.TopicDescription]
 }
 
 // Settings has what the checks need to know about the provider.

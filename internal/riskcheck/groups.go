@@ -34,38 +34,6 @@ func (f *Facts) GroupsOf(ctx context.Context, topic string) (groups []*kafkaapi.
 	return index.ofTopic[topic], index.notRead
 }
 
-// StreamsUsing is Groups for the Kafka Streams applications with members that use a topic: as an input, a changelog
-// or a repartition topic. Kafka does not show the outputs of an application.
-func (f *Facts) StreamsUsing(ctx context.Context, topic string) (groups []*kafkaapi.ConsumerGroup, reason string) {
-	index := f.groups(ctx)
-	for _, group := range index.all {
-		if streamsUses(group, topic) {
-			groups = append(groups, group)
-		}
-	}
-	return groups, index.notRead
-}
-
-func streamsUses(g *kafkaapi.ConsumerGroup, topic string) bool {
-	_, reads := g.Reads[topic]
-
-	switch {
-	case g.Members == 0:
-		return false
-	case g.ReadsUnknown:
-		// During a rebalance, a classic group shows neither its assignor nor its topics. Names and offsets remain.
-		isStreams := g.Streams
-		for committed := range g.Committed {
-			isStreams = isStreams || isStreamsTopic(g.Name, committed)
-		}
-		return isStreamsTopic(g.Name, topic) || isStreams && (reads || g.Committed[topic] != nil)
-	case g.ProtocolType == "streams":
-		return reads || slices.Contains(g.StreamsTopics, topic)
-	default:
-		return g.Streams && (reads || isStreamsTopic(g.Name, topic))
-	}
-}
-
 // isStreamsTopic reports whether a topic has a name that Kafka Streams gives to the internal topics of an application.
 func isStreamsTopic(application, topic string) bool {
 	rest, ok := strings.CutPrefix(topic, application+"-")

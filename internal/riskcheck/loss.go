@@ -11,8 +11,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// CheckLoss reads the facts that a loss needs, and returns its findings.
-func (f *Facts) CheckLoss(ctx context.Context, loss risk.Loss) []risk.Finding {
+// judgeLoss reads the facts that a loss needs, and returns its findings.
+func judgeLoss(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
 	var records risk.Records
 	if loss.NeedsRecords() {
 		records = f.Records(ctx, loss.Topic)

@@ -37,11 +37,6 @@ func (f *Facts) Records(ctx context.Context, topic string) risk.Records {
 	return records
 }
 
-// Partitions returns a topic with its replicas. Calls for many topics share requests.
-func (f *Facts) Partitions(ctx context.Context, topic string) kafkaapi.TopicDescription {
-	return f.offsets().Partitions(ctx, topic)
-}
-
 // notRead returns why a fact is missing and what to do, empty without an error.
 func notRead(err error) string {
 	switch {

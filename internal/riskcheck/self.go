@@ -5,6 +5,7 @@ package riskcheck
 import (
 	"context"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -23,4 +24,10 @@ func (f *Facts) Self(ctx context.Context) risk.Self {
 			Protected:      f.settings.Protected,
 		}
 	})
+}
+
+// LiveBrokers returns the brokers that are running, with the addresses at which Terraform reaches them.
+func (f *Facts) LiveBrokers(ctx context.Context) ([]kafkaapi.Broker, error) {
+	cluster, err := f.kafka.Cluster(ctx)
+	return cluster.Brokers, err
 }

@@ -24,7 +24,7 @@ func (f *Facts) Writes(ctx context.Context, topics ...string) map[string]risk.Wr
 	return found
 }
 
-// readWrites asks the brokers, also about topics that the plan has read before.
+// readWrites asks the brokers.
 func (f *Facts) readWrites(ctx context.Context, topics []string) map[string]risk.Writes {
 	found := make(map[string]risk.Writes, len(topics))
 	reader := f.writeReader.Value(func() *kafkaapi.WriteReader { return f.kafka.NewWriteReader(risk.RecentWindow) })

@@ -23,8 +23,6 @@ type Plan struct {
 
 	// Quotas has all quotas of the cluster.
 	Quotas lazy.Cell[map[kafkaapi.QuotaEntity]kafkaapi.Quotas]
-	// SoleWriters has, by user, the topics that only this user may write.
-	SoleWriters lazy.Cell[map[string][]string]
 	// BrokerValidation says whether brokers validate changes of their configs.
 	BrokerValidation lazy.Cell[BrokerValidation]
 

@@ -48,12 +48,49 @@ func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 		case f.IsNote():
 			diags.AddWarning(f.Summary, f.Detail)
 		case r.Risks.Fails(f) && !r.Command.isCertainlyApply():
-			diags.AddError(f.Summary, f.Detail+"\n\n"+r.howToAccept(f)+"\n\nRisk: "+f.ID())
+			diags.Append(stop(f, r.howToAccept(f)))
 		case !f.Quiet:
 			diags.AddWarning(f.Summary, f.Detail+"\n\n"+r.acceptedLine(f)+"Risk: "+f.ID())
 		}
 	}
 	return diags
+}
+
+// RecheckRisks returns the errors for changes that an apply has computed itself, so that no plan has checked them. It
+// reads the facts again, because the apply may have changed them.
+func (r *Run) RecheckRisks(ctx context.Context, changes ...riskcheck.Change) (diags diag.Diagnostics) {
+	if len(r.Risks.FailOn) == 0 {
+		return nil
+	}
+
+	facts := r.newFacts()
+	for _, change := range changes {
+		for _, f := range riskcheck.Check(ctx, facts, change) {
+			if r.Risks.Fails(f) {
+				diags.Append(stop(f, "fail_on_risks stops the moves that this apply has computed. Plan again."))
+			}
+		}
+	}
+	return diags
+}
+
+// riskError is the error with which fail_on_risks stops a change.
+type riskError struct{ diag.ErrorDiagnostic }
+
+// Equal lets diag.Diagnostics drop a repeated error.
+func (e riskError) Equal(other diag.Diagnostic) bool { return diag.Diagnostic(e) == other }
+
+func stop(f risk.Finding, remedy string) diag.Diagnostic {
+	return riskError{diag.NewErrorDiagnostic(f.Summary, f.Detail+"\n\n"+remedy+"\n\nRisk: "+f.ID())}
+}
+
+// IsInvalid reports whether there is an error other than a risk. After a risk, a resource goes on with its checks, so
+// that one failed plan names all risks.
+func IsInvalid(diags diag.Diagnostics) bool {
+	return slices.ContainsFunc(diags.Errors(), func(d diag.Diagnostic) bool {
+		_, isRisk := d.(riskError)
+		return !isRisk
+	})
 }
 
 func (r *Run) howToAccept(f risk.Finding) string {

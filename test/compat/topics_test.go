@@ -5,6 +5,7 @@ package compat
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -330,8 +331,9 @@ func topicDataLoss(h *harness) {
 	name := h.topic(nil)
 	r := h.Resource(topicType)
 	h.Apply(r, ofTopic(name, configs{"retention.ms": "86400000", "cleanup.policy": "compact"}))
+	h.Cluster.ProduceAged(h, name, 0, 1, 48*time.Hour)
 	for _, next := range []configs{{"retention.ms": "86400000"}, {"retention.ms": "3600000", "cleanup.policy": "delete"}} {
-		h.updates(r, ofTopic(name, next)).Diagnostics.OneWarning(h).Expect(h, "delete data", name)
+		h.updates(r, ofTopic(name, next)).Diagnostics.OneWarning(h).Expect(h, "Risk: data_loss:"+name)
 	}
 	h.updates(r, ofTopic(name, configs{"retention.ms": "172800000", "cleanup.policy": "compact"})).Diagnostics.None(h)
 }

@@ -17,8 +17,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // The checks that skip_checks can name.
@@ -230,27 +231,19 @@ func (p *operation) warnOfMinInSync(ctx context.Context, c comparison) {
 		return
 	}
 
-	var findings []risk.Finding
-	change, err := p.replicaChange(c), c.minInSyncErr
-	if err == nil && len(change.Copied)+len(change.Shrunk)+len(change.Added) > 0 {
-		var minimum kafkaapi.Config
-		if minimum, err = describeMinInSync(ctx, p.kafka, p.Topic); err == nil {
-			findings = configs.CheckReplicas(ctx, p.run, change, minimum)
-		}
+	change, err := &riskcheck.Replicas{ReplicaChange: p.replicaChange(c), PlannedMinimum: int64(c.minInSync)}, c.minInSyncErr
+	change.Request = runstate.PlanToken(ctx)
+	if err == nil && change.MovesReplicas() {
+		change.Minimum, err = describeMinInSync(ctx, p.kafka, p.Topic)
 	}
-
 	if err != nil {
-		question := fmt.Sprintf("whether topic %q has enough replicas for its min.insync.replicas", p.Topic)
-		reason := fmt.Sprintf("%s To skip this check, add %q to skip_checks.", explain(err), checkMinInSync)
-		p.diags.Append(p.run.Report(risk.NotChecked(risk.Outage, p.Topic, question, reason))...)
-		return
+		change.NotRead = fmt.Sprintf("%s To skip this check, add %q to skip_checks.", explain(err), checkMinInSync)
 	}
 
 	if shrunk := c.fewerReplicas(c.minInSync + 1); len(shrunk) > 0 && shrunk[0] < len(c.target) {
-		count := risk.ReplicaCount{Topic: p.Topic, Partition: int32(shrunk[0]), Replicas: int64(len(c.wanted[shrunk[0]]))}
-		findings = append(findings, risk.FewerReplicas(count, int64(c.minInSync))...)
+		change.Fewer = []risk.ReplicaCount{{Topic: p.Topic, Partition: int32(shrunk[0]), Replicas: int64(len(c.wanted[shrunk[0]]))}}
 	}
-	p.diags.Append(p.run.Report(findings...)...)
+	p.diags.Append(p.run.CheckRisks(ctx, change)...)
 }
 
 // replicaChange returns the partitions that a higher min.insync.replicas would stop first.

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // The rule for new topics and new partitions while a broker is down: they have no data to copy, so they do not wait.
@@ -111,19 +112,6 @@ func (p *operation) warnOfNewPartitions(ctx context.Context, c comparison) {
 		return
 	}
 	p.diags.Append(downWarning(p.Topic, areDown(down)))
-	if !p.run.ChecksRisks() {
-		return
-	}
-
-	minimum := p.MinInSync
-	if minimum == 0 {
-		var err error
-		if minimum, err = readMinInSync(ctx, p.kafka, p.Topic); err != nil {
-			question := fmt.Sprintf("whether the new partitions of topic %q have enough live replicas", p.Topic)
-			p.diags.Append(p.run.Report(risk.NotChecked(risk.Outage, p.Topic, question, explain(err)))...)
-			return
-		}
-	}
 
 	counts := make([]risk.ReplicaCount, 0, len(added))
 	for i, replicas := range added {
@@ -131,7 +119,7 @@ func (p *operation) warnOfNewPartitions(ctx context.Context, c comparison) {
 			Topic: p.Topic, Partition: int32(len(c.target) + i), Replicas: int64(len(replicas)), InSync: int64(len(c.alive(replicas))),
 		})
 	}
-	p.diags.Append(p.run.Report(risk.NewUnderMinimum(counts, int64(minimum))...)...)
+	p.diags.Append(p.run.CheckRisks(ctx, riskcheck.DownReplicas{Topic: p.Topic, Partitions: counts, Minimum: int64(p.MinInSync)})...)
 }
 
 // startsWithoutCopy reports whether Kafka can create a new partition with its wanted replicas at once. It needs a live

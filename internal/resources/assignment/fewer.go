@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // deletion has the replicas that a change deletes.
@@ -62,8 +62,8 @@ func (p *operation) reportLastReplica(ctx context.Context, held placement.Assign
 		}
 	}
 
-	if len(partitions) > 0 && p.run.ChecksRisks() {
-		p.diags.Append(p.run.Report(risk.OneReplica(p.Topic, someIDs(partitions), p.run.Facts().Records(ctx, p.Topic))...)...)
+	if len(partitions) > 0 {
+		p.diags.Append(p.run.CheckRisks(ctx, riskcheck.LastReplica{Topic: p.Topic, Partitions: someIDs(partitions)})...)
 	}
 }
 

@@ -4,30 +4,14 @@ package assignment
 
 import (
 	"context"
-	"slices"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // reportNewPartitions reports the risks to the order of keys and to applications. placed describes the replicas of
 // the new partitions, and may be empty.
 func (p *operation) reportNewPartitions(ctx context.Context, added, total int, placed string) {
-	if !p.run.ChecksRisks() {
-		return
-	}
-
-	// The policy only adds a sentence, so it may stay unknown.
-	const key = "cleanup.policy"
-	described := p.run.Kafka.PrefetchedConfigs(ctx, kafkaapi.Topic(p.Topic), kafkaapi.DescribeConfigsOptions{Keys: []string{key}})
-	policy, _ := kafkaapi.FindConfig(described.Configs, key)
-
-	finding := risk.NewPartitions(p.Topic, added, total, policy.Value, p.run.Facts().Records(ctx, p.Topic))
-	findings := p.run.Facts().Users(ctx, p.Topic).WithGrowth(p.Topic, finding)
-	if placed != "" && !slices.ContainsFunc(findings, p.run.Risks.Fails) { // in an error, it would bury the risk
-		findings[0].Detail += "\n\n" + placed
-	}
-	p.diags.Append(p.run.Report(findings...)...)
+	p.diags.Append(p.run.CheckRisks(ctx, riskcheck.Growth{Topic: p.Topic, Added: added, Total: total, Placed: placed})...)
 }
 
 // reportUnknownReplicas reports the risk to the order of keys while a value that decides on replicas is unknown.
@@ -39,7 +23,7 @@ func (p *operation) reportUnknownReplicas(ctx context.Context) {
 	wanted := int(p.Config.PartitionCount())
 	switch {
 	case wanted == 0 && (p.Config.Partitions.IsUnknown() || p.Config.Assignment.IsUnknown()):
-		p.diags.Append(p.run.Report(risk.UnknownPartitions(p.Topic, p.run.Facts().Records(ctx, p.Topic))...)...)
+		p.diags.Append(p.run.CheckRisks(ctx, riskcheck.Growth{Topic: p.Topic})...)
 	case wanted > 0:
 		if current := p.currentPartitions(ctx); current > 0 && wanted > current {
 			p.reportNewPartitions(ctx, wanted-current, wanted, "")

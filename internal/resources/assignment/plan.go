@@ -213,7 +213,7 @@ func (p *operation) check(ctx context.Context, s snapshot, wanted, before placem
 		p.planCount(ctx, s)
 		return
 	}
-	if p.reportValidation(err); p.diags.HasError() {
+	if p.reportValidation(err); runstate.IsInvalid(p.diags) {
 		return
 	}
 	p.warnOfCost(ctx, c, showAll)

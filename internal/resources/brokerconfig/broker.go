@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 const (
@@ -32,7 +33,7 @@ func (d described) concernedBy(planned configs.Planned) []plannedBroker {
 	var concerned []plannedBroker
 	for _, broker := range d {
 		if planned.Entity == kafkaapi.ClusterDefault() || planned.Entity == broker.Entity {
-			change := configs.BrokerChange(planned, broker)
+			change := riskcheck.BrokerChange(planned.Entity, planned.Change, broker)
 			concerned = append(concerned, plannedBroker{EntityConfigs: broker, was: change.Was, will: change.Will})
 		}
 	}

@@ -5,11 +5,25 @@ package brokerconfig_test
 import (
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 const week = "7 days" // the default retention of brokers
+
+// oldTopic returns a topic on all brokers with records that Kafka's default retention deletes. A new one keeps their
+// segment.
+func (h harness) oldTopic() string {
+	topic := h.topicOn(1, 2, 3)
+	old, recent := &kgo.Record{Topic: topic, Key: []byte("old"), Timestamp: time.Now().Add(-tenDays)}, &kgo.Record{Topic: topic, Key: []byte("new")}
+	if err := h.Cluster.Client(h.t).ProduceSync(h.t.Context(), old, recent).FirstErr(); err != nil {
+		h.t.Fatal(err)
+	}
+	return topic
+}
 
 // Topics inherit retention and cleanup from their brokers. A reset or a destroy can also lower
 // them.
@@ -21,7 +35,7 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 		"lowered":             {configs{}, configs{"log.retention.ms": "3600000"}, []string{"log.retention.ms: " + week + " -> 1 hour"}},
 		"reset":               {configs{"log.retention.ms": "-1"}, configs{}, []string{"log.retention.ms: unlimited -> " + week}},
 		"destroyed":           {configs{"log.cleanup.policy": "compact", "log.retention.ms": "-1"}, nil, []string{"log.retention.ms: unlimited -> " + week, "log.cleanup.policy: compact -> delete"}},
-		"size":                {configs{}, configs{"log.retention.bytes": "1000000"}, []string{"log.retention.bytes: unlimited -> 977 KiB"}},
+		"size":                {configs{}, configs{"log.retention.bytes": "10"}, []string{"log.retention.bytes: unlimited -> 10 B"}},
 		"compacted":           {configs{}, configs{"log.cleanup.policy": "compact"}, []string{"log.cleanup.policy: delete -> compact", "rejects new records without a key"}},
 		"raised":              {configs{}, configs{"log.retention.ms": "604800001"}, nil},
 		"destroyed to longer": {configs{"log.retention.ms": "3600000"}, nil, nil},
@@ -32,6 +46,7 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 				h := newHarness(t)
 				h.Provider["plan_validation"] = "off" // saves requests: the warning does not depend on them
 				r := h.Create(typeName, declare(entity, c.before))
+				topic := h.oldTopic()
 				var config values
 				if c.after != nil {
 					config = declare(entity, c.after)
@@ -41,8 +56,8 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 					warnings.None(t)
 					return
 				}
-				got := warnings.OneWarning(t)
-				got.Expect(t, "The change of "+entity.String()+" may delete data")
+				got := warnings.Warning(t, "Records of topic \""+topic)
+				got.Expect(t, "Risk: data_loss:"+topic)
 				got.Expect(t, c.lines...)
 				if n := strings.Count(got.Detail, " -> "); n != strings.Count(strings.Join(c.lines, ""), " -> ") {
 					t.Errorf("%d differences in %q, want those of %q", n, got.Detail, c.lines)
@@ -58,6 +73,7 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 func TestDataLossWarningIgnoresBrokersThatOverrideTheDefault(t *testing.T) {
 	h := newHarness(t)
 	h.Provider["plan_validation"] = "off"
+	h.oldTopic()
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.retention.ms": "-1"})
 	text := h.Plan(h.Resource(typeName), ofDefault(configs{"log.retention.ms": "3600000"})).Diagnostics.Warnings().String()
 	if !strings.Contains(text, "log.retention.ms: "+week+" -> 1 hour (broker 2, broker 3)") {
@@ -72,8 +88,9 @@ func TestDataLossWarningIgnoresBrokersThatOverrideTheDefault(t *testing.T) {
 func TestDataLossWarningShowsNoSensitiveValue(t *testing.T) {
 	h := newHarness(t)
 	h.Provider["plan_validation"] = "off"
-	got := h.Plan(h.Resource(typeName), values{"broker_id": 1, "sensitive_config": configs{"log.retention.ms": "3612345"}}).Diagnostics.OneWarning(t)
-	got.Expect(t, "may delete data", "log.retention.ms: (sensitive value) -> (sensitive value)")
+	topic := h.oldTopic()
+	got := h.Plan(h.Resource(typeName), values{"broker_id": 1, "sensitive_config": configs{"log.retention.ms": "3612345"}}).Diagnostics.Warning(t, "Records of topic \""+topic)
+	got.Expect(t, "Risk: data_loss:", "log.retention.ms: (sensitive value) -> (sensitive value)")
 	if strings.Contains(got.String(), "3612345") {
 		t.Errorf("%s", got)
 	}

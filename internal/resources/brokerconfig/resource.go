@@ -12,9 +12,7 @@
 //	nextstart.go     configs that a broker accepts now and rejects when it starts
 //	stale.go         stored values that differ from those in effect, in a refresh and after a write
 //	certificates.go  whether a listener has loaded its keystore and truststore
-//	inherited.go     the change as topics inherit it, together with other changes of the plan
-//	dataloss.go      the facts for the risk data_loss
-//	outage.go        the facts for the risks outage and lockout
+//	risks.go         describes a change for package riskcheck
 package brokerconfig
 
 import (

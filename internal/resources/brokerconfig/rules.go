@@ -16,7 +16,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -41,9 +41,7 @@ func (r rules) Unmanaged(ctx context.Context, entity kafkaapi.Entity) (configset
 // a broker will not use a value. It also reports the risks of the change.
 func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagnostics {
 	onlyRisks := planned.Destroys || planned.Incomplete
-	mayLose := r.Run.ChecksRisks() && risk.Concerns(risk.DataLoss, planned.Change.Keys())
-	mayStop := r.Run.ChecksRisks() && concernsOutage(planned)
-	if onlyRisks && !mayLose && !mayStop {
+	if onlyRisks && (!r.Run.ChecksRisks() || !riskcheck.HasBrokerRules(planned.Change)) {
 		return nil
 	}
 
@@ -66,14 +64,7 @@ func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagno
 	if diags.HasError() {
 		return diags
 	}
-
-	if mayLose || mayStop {
-		diags.Append(r.Run.Report(r.topicRisks(ctx, planned, brokers, err)...)...)
-	}
-	if mayStop {
-		diags.Append(r.Run.Report(r.outage(ctx, planned, brokers, err)...)...)
-	}
-	return diags
+	return append(diags, r.checkRisks(ctx, planned, brokers, err)...)
 }
 
 // consult asks a named broker, and all others only where it does not know a key: they may run

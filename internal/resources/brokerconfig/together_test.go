@@ -4,6 +4,7 @@ package brokerconfig_test
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -34,6 +36,15 @@ func (h harness) topicOn(brokers ...any) string {
 	admin := h.Cluster.Admin(h.t)
 	h.t.Cleanup(func() { _, _ = admin.DeleteTopic(context.Background(), name) })
 	return name
+}
+
+// produceLarge writes a record of 200 kB that does not compress.
+func (h harness) produceLarge(topic string) {
+	record := &kgo.Record{Topic: topic, Value: make([]byte, 200_000)}
+	_, _ = rand.Read(record.Value)
+	if err := h.Cluster.Client(h.t).ProduceSync(h.t.Context(), record).FirstErr(); err != nil {
+		h.t.Fatal(err)
+	}
 }
 
 // step is the change of one resource. before is nil for a create, and after for a destroy.
@@ -138,6 +149,31 @@ func TestChangesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 	}
 }
 
+// The default's check sees the value of the broker, and the broker's check sees the former default.
+func TestLimitsOfOnePlanAddUpInEveryOrder(t *testing.T) {
+	h := newHarness(t)
+	topic := h.topicOn(1)
+	high := configs{"message.max.bytes": "1000000", "log.index.size.max.bytes": "1000000"}
+	broker := h.Create(typeName, ofBroker(1, high))
+	h.produceLarge(topic)
+	h.Provider["plan_validation"], h.Provider["fail_on_risks"] = "off", []string{"outage"}
+
+	for object, lower := range map[string]configs{
+		topic:      {"message.max.bytes": "102400"},
+		"broker/1": {"log.index.size.max.bytes": "1"},
+	} {
+		steps := []step{{resource: broker}, {resource: h.Resource(typeName), after: ofDefault(lower)}}
+		for i, order := range orders(steps) {
+			if got := h.risksOf(object, order[1:]); got != "" {
+				t.Errorf("%v: order %d has the risks %q without its first step", lower, i, got)
+			}
+			if got := h.risksOf(object, order); got != "outage" {
+				t.Errorf("%v: order %d has the risks %q", lower, i, got)
+			}
+		}
+	}
+}
+
 // The destroy resets the configs only if Terraform plans it before the create. The verdict is the same.
 func TestRenamedConfigsHaveOneVerdict(t *testing.T) {
 	h := newHarness(t)
@@ -211,7 +247,7 @@ func TestUncleanElectionsOfOneBrokerGetOneWarning(t *testing.T) {
 	h := newHarness(t)
 	unclean := configs{"unclean.leader.election.enable": "true"}
 	h.Plan(h.Resource(typeName), ofBroker(1, unclean)).Diagnostics.OneWarning(t).Expect(t, "will have no effect")
-	h.Plan(h.Resource(typeName), ofDefault(unclean)).Diagnostics.OneWarning(t).Expect(t, "may delete data later")
+	h.Plan(h.Resource(typeName), ofDefault(unclean)).Diagnostics.OneWarning(t).Expect(t, "Unclean elections can delete records")
 }
 
 // TEST_PLAN_REPEATS sets the number of plans for each parallelism.

@@ -129,14 +129,7 @@ func (a *applying) nextPart(w *work) *work {
 // obstacles returns the errors that a plan would have for the moves of a round. These can differ from the planned
 // ones, so fail_on_risks holds for them as well.
 func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
-	diags := w.fullDisks()
-	for _, finding := range w.risks(ctx, a.run) {
-		if a.run.Risks.Fails(finding) {
-			diags.AddError(finding.Summary, finding.Detail+
-				"\n\nfail_on_risks stops the moves that this apply has computed. Plan again.\n\nRisk: "+finding.ID())
-		}
-	}
-	return diags
+	return append(w.fullDisks(), a.run.RecheckRisks(ctx, w.risks(ctx)...)...)
 }
 
 // move makes the moves of a round.

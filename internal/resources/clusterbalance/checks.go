@@ -11,12 +11,11 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -43,7 +42,9 @@ func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.
 	facts.limit = b.text(g, e.creates, isRefreshed)
 	diags := diag.Diagnostics{w.summary(facts)}
 	diags.Append(w.fullDisks()...)
-	diags.Append(r.run.Report(w.risks(ctx, r.run)...)...)
+	for _, change := range w.risks(ctx) {
+		diags.Append(r.run.CheckRisks(ctx, change)...)
+	}
 	return diags
 }
 
@@ -147,33 +148,25 @@ func (w *work) fullDisks() (diags diag.Diagnostics) {
 	return diags
 }
 
-// risks returns the topics whose producers fail while a replica is copied, or for which that is unknown.
-func (w *work) risks(ctx context.Context, run *runstate.Run) (findings []risk.Finding) {
+// risks returns the change of each topic that gets a copy, for the risk checks.
+func (w *work) risks(ctx context.Context) (changes []riskcheck.Change) {
 	for _, t := range w.topics {
 		copied := slices.DeleteFunc(slices.Clone(t.partitions), func(p *partition) bool { return len(w.copies(p)) == 0 })
 		if len(copied) == 0 {
 			continue
 		}
 
-		if t.configsErr != nil { // the one warning of the plan names these topics
-			question := fmt.Sprintf("whether topic %q has enough replicas for its min.insync.replicas", t.Name)
-			findings = append(findings, risk.NotChecked(risk.Outage, t.Name, question, explain(t.configsErr)).Quietly())
-			continue
-		}
-
 		fewest := slices.MinFunc(copied, func(a, b *partition) int { return len(a.Replicas) - len(b.Replicas) })
 		count := risk.ReplicaCount{Topic: t.Name, Partition: fewest.Partition, Replicas: int64(len(fewest.Replicas))}
-		if !run.ChecksRisks() { // the apply may have changed the values that a plan reads only once
-			minimum, _ := configset.Integer(t.minInSync.Value)
-			findings = append(findings, risk.Copy(count, minimum)...)
-			continue
-		}
-
-		change := risk.ReplicaChange{Topic: t.Name, Copied: []risk.ReplicaCount{count}}
+		change := &riskcheck.Replicas{Minimum: t.minInSync}
+		change.Topic, change.Copied, change.Request = t.Name, []risk.ReplicaCount{count}, runstate.PlanToken(ctx)
 		for _, p := range copied {
 			change.Brokers = append(append(change.Brokers, p.Replicas...), w.copies(p)...)
 		}
-		findings = append(findings, configs.CheckReplicas(ctx, run, change, t.minInSync)...)
+		if t.configsErr != nil { // the one warning of the plan names these topics
+			change.NotRead, change.IsExplained = explain(t.configsErr), true
+		}
+		changes = append(changes, change)
 	}
-	return findings
+	return changes
 }

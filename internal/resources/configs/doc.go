@@ -15,10 +15,7 @@
 //	state.go          reads the configs into state, and has the private state
 //	resource.go       Resource: a resource that has configs and nothing else
 //	topicrules.go     the Rules of topics
-//	effective.go      the effective values before and after a change, for package risk
-//	inherited.go      the values that a topic inherits from each broker, and the changes that add up with them
-//	outage.go         the facts for the risk outage, of existing and new topics
-//	applications.go   the facts for the rules about producers and Kafka Connect
+//	risks.go          describes a change for package riskcheck
 //	unknown.go        the risks of values that are not known until the apply
 //	remedies.go       errors as text, on the path of the key that caused them
 //

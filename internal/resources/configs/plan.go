@@ -60,7 +60,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.Sensitive = o.spelling(r.State.Sensitive, r.Config.Sensitive)
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
 	if o.Run.Kafka == nil {
-		o.inspectOffline(append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
+		o.inspectOffline(ctx, append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
 	}
 	if !r.Config.wholeKnown() {
 		o.inspectIncomplete(ctx, o.updateChange())
@@ -82,7 +82,7 @@ func (p *Part) PlanDestroy(ctx context.Context, r Request) diag.Diagnostics {
 	o.warnNotResettable(configset.Desired{})
 	change := configset.ForDestroy(o.prior, o.unmanaged)
 	if o.Run.Kafka == nil {
-		o.inspectOffline(change.Keys())
+		o.inspectOffline(ctx, change.Keys())
 	} else if !change.Empty() && !o.handsOver(ctx, change) {
 		o.check(ctx, change)
 	}
@@ -203,7 +203,7 @@ func (o *operation) checkCreate(ctx context.Context) {
 	o.current = &current
 	switch {
 	case isMissing(current.Err): // another resource may create the topic in the same apply
-		o.diags.Append(CheckNewTopic(ctx, o.Run, o.Entity.Name, o.Config, nil, 0)...)
+		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
 		o.validateAbsentTopic(ctx)
 	case current.Err != nil:
 		o.fail(ctx, current.Err)

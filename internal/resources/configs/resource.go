@@ -214,7 +214,7 @@ func (r *Resource[M, P]) ModifyPlan(ctx context.Context, req resource.ModifyPlan
 	case known:
 		planned, diags = r.part.PlanCreate(ctx, request)
 	default:
-		diags = r.part.planUnknownEntity(request)
+		diags = r.part.planUnknownEntity(ctx, request)
 	}
 	resp.Diagnostics.Append(diags...)
 	plan := *config

@@ -12,10 +12,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
-
-// UnknownName is the object of a risk if the plan does not know the name of the topic or the broker.
-const UnknownName = "(unknown)"
 
 // hasRisks reports whether package risk has rules for the configs of an entity.
 func hasRisks(entity kafkaapi.Entity) bool {
@@ -51,7 +49,7 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 
 	current := o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, kafkaapi.DescribeConfigsOptions{})
 	if isMissing(current.Err) {
-		o.diags.Append(CheckNewTopic(ctx, o.Run, o.Entity.Name, o.Config, nil, 0)...)
+		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
 		return
 	}
 
@@ -64,10 +62,10 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 }
 
 // inspectOffline applies fail_on_risks to the changed configs of a topic in state while the provider's connection
-// settings are unknown.
-func (o *operation) inspectOffline(changed []string) {
-	if o.Entity.Type == kafkaapi.EntityTopic && risk.Concerns(risk.DataLoss, changed) {
-		o.diags.Append(o.Run.Report(risk.LossNotChecked(o.Entity.Name, o.Entity.String(), o.Run.Offline).Quietly())...)
+// settings are unknown. Only their names count.
+func (o *operation) inspectOffline(ctx context.Context, changed []string) {
+	if o.Entity.Type == kafkaapi.EntityTopic {
+		o.diags.Append(o.Rules.Inspect(ctx, o.planned(configset.Change{Delete: changed}))...)
 	}
 }
 
@@ -97,27 +95,16 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 	return keys
 }
 
-// planUnknownEntity applies fail_on_risks to configs of a topic or a broker whose name is not known until the
-// apply. There is no warning, because such a topic is usually new.
-func (p *Part) planUnknownEntity(r Request) diag.Diagnostics {
-	keys := append(r.Config.desired().Keys(), r.Config.unknownKeys(r.Entity)...)
+// planUnknownEntity applies fail_on_risks to configs of a topic or a broker whose name is not known until the apply.
+func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
-	if !p.Run.ChecksRisks() || !hasRisks(r.Entity) && !isBroker {
+	if !hasRisks(r.Entity) && !isBroker {
 		return nil
 	}
 
-	const reason = "its topic or broker is not known until the apply. Use a name that is known at plan."
-	var findings []risk.Finding
-	if risk.Concerns(risk.DataLoss, keys) {
-		findings = append(findings, risk.LossNotChecked(UnknownName, "this resource", reason))
-	}
-
-	mayStop := isBroker || r.Config.Config.IsUnknown() || risk.MayStopTopic(declaredOrUnknown(r.Config), nil)
-	if mayStop && risk.Concerns(risk.Outage, keys) {
-		findings = append(findings, risk.ConfigsNotRead(risk.Outage, UnknownName, "this resource", reason))
-	}
-	if isBroker && risk.Concerns(risk.Lockout, keys) {
-		findings = append(findings, risk.ConfigsNotRead(risk.Lockout, UnknownName, "this resource", reason))
-	}
-	return p.Run.Report(findings...).Errors()
+	return p.Run.CheckRisks(ctx, riskcheck.UnnamedConfigs{
+		NewTopic: r.Config.NewTopic(riskcheck.UnknownName),
+		OfBroker: isBroker,
+		Keys:     append(r.Config.desired().Keys(), r.Config.unknownKeys(r.Entity)...),
+	})
 }

@@ -70,7 +70,7 @@ func keepCalling(t *testing.T, call func(context.Context)) {
 func TestLimitsThatRecordsExceed(t *testing.T) {
 	t.Parallel()
 	size := values{"max.message.bytes": "102400"}
-	old, ahead := values{"message.timestamp.before.max.ms": "3600000"}, values{"message.timestamp.after.max.ms": "60000"}
+	ahead := values{"message.timestamp.after.max.ms": "60000"}
 
 	for name, c := range map[string]struct {
 		before, after values
@@ -81,7 +81,6 @@ func TestLimitsThatRecordsExceed(t *testing.T) {
 		rejection     error
 	}{
 		"size":         {values{}, size, 200_000, 0, false, "195 KiB on average", kerr.MessageTooLarge},
-		"old":          {values{}, old, 10, 24 * time.Hour, true, "is 1 day old", kerr.InvalidTimestamp},
 		"ahead":        {values{}, ahead, 10, -30 * time.Minute, false, "minutes ahead", kerr.InvalidTimestamp},
 		"reset, ahead": {values{"message.timestamp.after.max.ms": "172800000"}, values{}, 10, -5 * time.Hour, true, "5 hours ahead", kerr.InvalidTimestamp},
 	} {
@@ -110,6 +109,39 @@ func TestLimitsThatRecordsExceed(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Stored records show neither when they arrived, nor how large they were before the broker compressed them.
+func TestLimitsThatStoredRecordsCannotProve(t *testing.T) {
+	t.Parallel()
+	zstd := values{"compression.type": "zstd"}
+	u := newEmpty(t, testbed.UniqueName(t), zstd)
+	produce := u.producer(t)
+
+	if err := produce(t.Context(), 1, 10, 24*time.Hour); err != nil {
+		t.Fatal(err)
+	}
+	u.plan("config", zstd.With("message.timestamp.before.max.ms", "3600000")).Diagnostics.OneWarning(t).Expect(t, "is 1 day old")
+
+	if err := produce(t.Context(), 1, 200_000, 0); err != nil {
+		t.Fatal(err)
+	}
+	u.plan("config", zstd.With("max.message.bytes", "102400")).Diagnostics.OneWarning(t).Expect(t, "max.message.bytes", "compression.type")
+}
+
+func TestOnePlanNamesAllRisksOfATopic(t *testing.T) {
+	t.Parallel()
+	u := newEmpty(t, testbed.UniqueName(t), values{})
+	u.Cluster.ProduceAged(t, u.name, 0, 1, 0)
+
+	renamed := u.config.With("name", u.name+"-2").With("config", values{"max.message.bytes": "10"})
+	u.Plan(u.resource, renamed).Diagnostics.Errors().Expect(t, "Risk: data_loss:"+u.name, "Risk: outage:"+u.name+"-2")
+
+	u.Provider["fail_on_risks"] = []string{}
+	config := u.config.With("replication_factor", 2)
+	u.Apply(u.resource, config)
+	u.Provider["fail_on_risks"] = []string{"outage", "key_order"}
+	u.plan("partitions", 2).Diagnostics.Errors().Expect(t, "only one replica", "Risk: key_order:"+u.name)
 }
 
 func TestLimitsThatRecentRecordsKeep(t *testing.T) {
@@ -199,6 +231,12 @@ func TestEmptyTopicsOfAStreamsApplication(t *testing.T) {
 			u.Plan(u.resource, config).Diagnostics.One(t).Expect(t, fmt.Sprintf("Streams group %q", application), "\nRisk: outage:"+u.name)
 		}
 	}
+	changelog.Plan(changelog.resource, nil).Diagnostics.One(t).Expect(t, "its name suggests")
+
+	t.Log("A stopped application with a longer name has the better claim to the changelog.")
+	input.Cluster.Commit(t, application+"-store", input.name, 0)
+	former := newEmpty(t, application+"-store-counts-changelog", values{})
+	former.Plan(former.resource, nil).Diagnostics.NoErrors(t)
 }
 
 // The member imitates the protocol type of Kafka Connect.

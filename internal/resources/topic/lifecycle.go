@@ -3,6 +3,7 @@
 package topic
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -116,10 +118,11 @@ func (r *Resource) planCreate(
 	planned, more := r.replicas.Plan(ctx, replicas)
 	diags.Append(more...)
 	if replicas.Topic == "" {
-		factor := int(t.Replicas.ReplicationFactor.ValueInt32())
-		diags.Append(configs.CheckNewTopic(ctx, r.run, configs.UnknownName, t.Request().Config, nil, factor)...)
+		unnamed := t.Request().Config.NewTopic(riskcheck.UnknownName)
+		unnamed.Replicas = int(t.Replicas.ReplicationFactor.ValueInt32())
+		diags.Append(r.run.CheckRisks(ctx, unnamed)...)
 	}
-	if replicas.Topic == "" || diags.HasError() {
+	if replicas.Topic == "" || runstate.IsInvalid(diags) {
 		return planned, diags
 	}
 
@@ -128,7 +131,7 @@ func (r *Resource) planCreate(
 	request.Owner = replicas.Owner
 	diags.Append(r.configs.Claim(ctx, request)...)
 
-	if replaced.Name == "" && !diags.HasError() {
+	if replaced.Name == "" && !runstate.IsInvalid(diags) {
 		if tainted, ok := r.tainted(t.Name); ok {
 			replaced = tainted
 			const reason = "The resource is tainted. To keep the topic, run terraform untaint with its address."
@@ -136,10 +139,22 @@ func (r *Resource) planCreate(
 		}
 	}
 
-	if r.run.Kafka != nil && !r.run.Command.IsApplying() && !diags.HasError() {
+	if r.run.Kafka != nil && !r.run.Command.IsApplying() && !runstate.IsInvalid(diags) {
 		diags.Append(r.validate(ctx, t, replaced)...)
 	}
 	return planned, diags
+}
+
+// risksOfSuccessor returns the errors about the configs of a topic that replaces another one. Terraform does not plan
+// it after an error about the deletion, so its risks would show only after that one is accepted.
+func (r *Resource) risksOfSuccessor(ctx context.Context, t declaredTopic, deletion diag.Diagnostics) diag.Diagnostics {
+	if !deletion.HasError() {
+		return nil
+	}
+
+	change := t.Request().Config.NewTopic(cmp.Or(t.Name, riskcheck.UnknownName))
+	change.Replicas = int(t.Replicas.ReplicationFactor.ValueInt32())
+	return r.run.CheckRisks(ctx, change).Errors()
 }
 
 // createTopic creates the topic with its partitions, replicas and configs in one request, and returns them as the

@@ -118,8 +118,10 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		resp.Diagnostics.Append(diags...)
 	case !plan.Name.Equal(state.Name):
 		resp.Diagnostics.Append(r.planRename(ctx, state.former(), plan.Name)...)
+		resp.Diagnostics.Append(r.risksOfSuccessor(ctx, config.topic(), resp.Diagnostics)...)
 	case wants > 0 && wants < has:
 		resp.Diagnostics.Append(r.planFewerPartitions(ctx, state.former(), has, wants, private.GrewFrom)...)
+		resp.Diagnostics.Append(r.risksOfSuccessor(ctx, config.topic(), resp.Diagnostics)...)
 		resp.RequiresReplace.Append(path.Root(attrPartitions))
 	default:
 		change.State, change.Private = &state.replicaFields, private

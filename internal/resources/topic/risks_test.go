@@ -72,18 +72,19 @@ func TestRisksOfChanges(t *testing.T) {
 		"smaller retention":   {"config", values{"retention.bytes": "10"}, "unread_data_loss", "may be deleted"},
 		"compaction":          {"config", values{"cleanup.policy": "compact"}, "unread_data_loss", "has not read 5 of them"},
 		"lagging compaction":  {"config", values{"cleanup.policy": "compact", "min.compaction.lag.ms": "86400000"}, "data_loss", "up to 30"},
+		"delayed compaction":  {"config", values{"cleanup.policy": "compact", "min.compaction.lag.ms": "2592000000"}, "data_loss", "at once"},
 		"unknown value":       {"config", values{"retention.ms": acctest.Unknown}, "unread_data_loss", "not checked"},
 		"unknown map":         {"config", acctest.Unknown, "unread_data_loss", "not checked"},
 		"new name":            {"name", u.name + "-2", "unread_data_loss", "Kafka deletes up to 40 records"},
 		"more partitions":     {"partitions", 2, "key_order", "up to 40 records"},
 		"unknown partitions":  {"partitions", acctest.Unknown, "key_order", "not checked"},
-		"no record so old":    {"config", values{"retention.ms": "345600000"}, "", "7 days -> 4 days"},
-		"no partition so big": {"config", values{"retention.bytes": "1073741824"}, "", "unlimited -> 1.0 GiB"},
+		"no record so old":    {"config", values{"retention.ms": "345600000"}, "", ""},
+		"no partition so big": {"config", values{"retention.bytes": "1073741824"}, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			said := u.For(t).Plan(u.resource, u.config.With(c.attribute, c.value)).Diagnostics
 			if c.risk == "" {
-				said.OneWarning(t).Expect(t, "deletes no record now", u.name, c.says)
+				said.None(t)
 				return
 			}
 			said.One(t).Expect(t, c.says, "\nRisk: "+c.risk+":"+u.name)

@@ -28,10 +28,10 @@ func TestShortRetentionAheadOfAStoppedGroup(t *testing.T) {
 		return h.Plan(h.Resource("kafka_topic_config"), values{"topic": topic, "config": config}).Diagnostics
 	}
 	plan(30*time.Minute).One(t).Expect(t, "no record now", "within 1 hour", "has not read 90", "Risk: unread_data_loss:"+topic)
-	plan(2*time.Hour).OneWarning(t).Expect(t, "deletes no record now")
+	plan(2 * time.Hour).None(t)
 
 	h.Cluster.Commit(t, topic, topic, 100)
-	plan(30*time.Minute).OneWarning(t).Expect(t, "deletes no record now")
+	plan(30 * time.Minute).None(t)
 }
 
 func TestRunningGroupsAndUnreadRecords(t *testing.T) {
@@ -125,14 +125,14 @@ func imitateTiering(q testbed.Request) testbed.Verdict {
 func TestSizesIncludeTieredStorage(t *testing.T) {
 	u := newInUse(t)
 	destroy := func() acctest.Diagnostic { return u.Walk().Plan(u.resource, nil).Diagnostics.OneWarning(t) }
-	limit := func(bytes string) acctest.Diagnostic {
-		return u.Walk().Plan(u.resource, u.config.With("config", values{"retention.bytes": bytes})).Diagnostics.OneWarning(t)
+	limit := func(bytes string) acctest.Diagnostics {
+		return u.Walk().Plan(u.resource, u.config.With("config", values{"retention.bytes": bytes})).Diagnostics
 	}
 	destroy().Expect(t, "up to 40 records (about", " B)")
-	limit("1000").Expect(t, "deletes no record now")
+	limit("1000").None(t)
 
 	defer u.Requests.Intercept(imitateTiering)()
 	destroy().Expect(t, "up to 40 records (about", " KiB)")
-	limit("1000").Expect(t, "The limit includes tiered storage", "Risk: data_loss:")
-	limit("100000").Expect(t, "deletes no record now")
+	limit("1000").OneWarning(t).Expect(t, "The limit includes tiered storage", "Risk: data_loss:")
+	limit("100000").None(t)
 }

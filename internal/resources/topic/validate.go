@@ -64,7 +64,10 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 		replicas = len(planned.Assignment[0])
 	}
 	diags.Append(r.warnDefaultFactor(ctx, t, replicas)...)
-	return append(diags, configs.CheckNewTopic(ctx, r.run, t.Name, t.Request().Config, planned.Configs, replicas)...)
+
+	change := t.Request().Config.NewTopic(t.Name)
+	change.Effective, change.Replicas = planned.Configs, replicas
+	return append(diags, r.run.CheckRisks(ctx, change)...)
 }
 
 // askBrokers returns the topic as brokers would create it, or as it is declared if they do not say. underItsName

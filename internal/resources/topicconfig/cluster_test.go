@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -65,6 +66,7 @@ func TestChangedDefaultsLateWritesAndStoppedBroker(t *testing.T) {
 		// If a config is no longer declared, the warning shows the value that the topic inherits at
 		// that time.
 		defaults("", "log.retention.ms", "3600000")(t, cluster)
+		cluster.ProduceAged(t, pinned.topic, 0, 1, 2*time.Hour)
 		said := pinned.tf.Apply(pinned.resource, pinned.declare(configs{"cleanup.policy": "delete"}))
 		if len(said.Warnings()) == 0 {
 			t.Errorf("There is no warning that retention falls from a week to an hour")

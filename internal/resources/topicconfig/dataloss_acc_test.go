@@ -3,8 +3,8 @@
 package topicconfig_test
 
 import (
-	"fmt"
 	"testing"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -17,14 +17,16 @@ func TestAccTopicConfig_mayDeleteData(t *testing.T) {
 	w := cli.New(t)
 	cluster := testbed.Shared(t)
 	admin := cluster.Admin(t)
-	topic := cluster.UniqueTopic(t, 1, 1)
+	topic := cluster.UniqueTopic(t, 2, 1)
 	recorder := testbed.Record(t, cluster)
 	block := cli.ProviderBlock(recorder.BootstrapServers())
 	declared := map[string]string{"cleanup.policy": "compact", "retention.ms": "1209600000"}
-	warning := fmt.Sprintf("The change of topic %q may delete data", topic)
+	warning := "Risk: data_loss:" + topic
+	cluster.ProduceAged(t, topic, 0, 1, 0)
 
 	w.Write("main.tf", block+resourceBlock("precious", topic, declared))
 	w.Run("apply", "-auto-approve").Succeeds().Says(warning, "cleanup.policy: delete -> compact", "rejects new records without a key")
+	cluster.ProduceAged(t, topic, 1, 1, 240*time.Hour)
 
 	w.Write("main.tf", block+resourceBlock("precious", topic, map[string]string{"retention.ms": "3600000"}))
 	w.Run("plan").Succeeds().Says(warning, "cleanup.policy: compact -> delete", "retention.ms: 14 days -> 1 hour")
@@ -33,7 +35,7 @@ func TestAccTopicConfig_mayDeleteData(t *testing.T) {
 	recorder.Reset()
 	w.Write("main.tf", block+resourceBlock("precious", topic, declared, `on_destroy = "keep"`))
 	w.Run("apply", "-auto-approve").Succeeds().Says("0 added, 1 changed, 0 destroyed")
-	w.Run("apply", "-destroy", "-auto-approve").Succeeds().Says("0 added, 0 changed, 1 destroyed").SaysNot("may delete data")
+	w.Run("apply", "-destroy", "-auto-approve").Succeeds().Says("0 added, 0 changed, 1 destroyed").SaysNot(warning)
 	expectTraffic(t, recorder, 0, 0)
 	expectConfigs(t, admin, topic, declared)
 }

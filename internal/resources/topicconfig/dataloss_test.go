@@ -3,12 +3,18 @@
 package topicconfig_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
+
+// produceOld writes records that Kafka's default retention deletes, and a new one that keeps their segment.
+func (b bench) produceOld() {
+	b.cluster.ProduceAged(b.t, b.topic, 0, 200, 240*time.Hour)
+	b.cluster.ProduceAged(b.t, b.topic, 0, 1, 0)
+}
 
 // A change, reset or destroy after which brokers may delete data causes a warning with the values
 // before and after.
@@ -43,6 +49,7 @@ func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(t, nil)
 			b.tf.Apply(b.resource, b.declare(c.before))
+			b.produceOld()
 			var config values
 			if c.after != nil {
 				config = b.declare(c.after)
@@ -53,7 +60,7 @@ func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
 				return
 			}
 			got := warnings.OneWarning(t)
-			if want := fmt.Sprintf("The change of topic %q may delete data", b.topic); !strings.HasPrefix(got.Detail, want) {
+			if want := "Risk: data_loss:" + b.topic; !strings.HasSuffix(got.Detail, want) {
 				t.Errorf("Detail %q, want %q", got.Detail, want)
 			}
 			for _, line := range c.lines {
@@ -71,10 +78,11 @@ func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
 // A create can lower retention by setting declared configs and by resetting undeclared ones.
 func TestCreateThatMayDeleteDataGetsAWarning(t *testing.T) {
 	b := newBench(t, configs{"cleanup.policy": "compact", "retention.ms": "-1"})
+	b.produceOld()
 	said := b.tf.Plan(b.resource, b.declare(configs{"retention.ms": "1000"})).Diagnostics
 	said.NoErrors(t)
 	text := said.String()
-	for _, want := range []string{"may delete data", "cleanup.policy: compact -> delete", "retention.ms: unlimited -> 1 second", "Undeclared configs"} {
+	for _, want := range []string{"Risk: data_loss:", "cleanup.policy: compact -> delete", "retention.ms: unlimited -> 1 second", "Undeclared configs"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not in\n%s", want, text)
 		}
@@ -83,7 +91,7 @@ func TestCreateThatMayDeleteDataGetsAWarning(t *testing.T) {
 
 // The warning shows no value of a config that is, or was, in a sensitive map.
 func TestDataLossWarningShowsNoSensitiveValue(t *testing.T) {
-	const before, after = "86412345", "3612345"
+	const before, after = "8641234567", "3612345"
 	for name, maps := range map[string][2]values{
 		"sensitive":             {{"sensitive_config": configs{"retention.ms": before}}, {"sensitive_config": configs{"retention.ms": after}}},
 		"write-only":            {{"sensitive_config_wo": configs{"retention.ms": before}, "sensitive_config_wo_version": 1}, {"sensitive_config_wo": configs{"retention.ms": after}, "sensitive_config_wo_version": 2}},
@@ -93,10 +101,11 @@ func TestDataLossWarningShowsNoSensitiveValue(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(t, nil)
 			b.tf.Apply(b.resource, maps[0].With("topic", b.topic))
+			b.produceOld()
 			p := b.tf.Plan(b.resource, maps[1].With("topic", b.topic))
 			p.Diagnostics.NoErrors(t)
 			text := p.Diagnostics.Warnings().String()
-			if !strings.Contains(text, "may delete data") || strings.Contains(text, before) || name != "sensitive before" && strings.Contains(text, after) {
+			if !strings.Contains(text, "Risk: data_loss:") || strings.Contains(text, before) || name != "sensitive before" && strings.Contains(text, after) {
 				t.Errorf("%s", text)
 			}
 		})

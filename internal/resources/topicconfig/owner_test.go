@@ -123,12 +123,13 @@ func TestAnotherTopicNameReplacesTheResource(t *testing.T) {
 			b := newBench(t, nil)
 			other := benchOn(t, b.cluster, configs{"flush.ms": "5000"})
 			b.tf.Apply(b.resource, b.declare(configs{"cleanup.policy": "compact"}))
+			b.produceOld()
 			p := b.tf.Plan(b.resource, declare(other.topic, configs{"segment.ms": "3600000"}))
 			if p.Action != acctest.Replace || len(p.Diagnostics.Warnings()) != 2 {
 				t.Fatalf("The plan is a %s and says:\n%s", p.Action, p.Diagnostics)
 			}
 			said := p.Diagnostics.String()
-			for _, word := range []string{"may delete data", fmt.Sprintf("Undeclared configs of topic %q", other.topic)} {
+			for _, word := range []string{"Risk: data_loss:" + b.topic, fmt.Sprintf("Undeclared configs of topic %q", other.topic)} {
 				if !strings.Contains(said, word) {
 					t.Errorf("%q is not in\n%s", word, said)
 				}

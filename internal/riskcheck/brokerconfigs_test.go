@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package brokerconfig
+package riskcheck
 
 import (
 	"strings"
@@ -8,11 +8,11 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 const cleanupPolicy, retentionMs, retentionBytes = "log.cleanup.policy", "log.retention.ms", "log.retention.bytes"
+
+type described = []kafkaapi.EntityConfigs
 
 // layered is a config with its layers, the topmost first.
 func layered(name string, layers ...kafkaapi.Synonym) kafkaapi.Config {
@@ -27,7 +27,7 @@ func layer(name, value string, source kafkaapi.Source) kafkaapi.Synonym {
 	return kafkaapi.Synonym{Name: name, Value: value, Source: source}
 }
 
-func TestLosses(t *testing.T) {
+func TestLossesOfBrokers(t *testing.T) {
 	t.Parallel()
 	const own, whole, static = kafkaapi.SourceDynamicBroker, kafkaapi.SourceDynamicDefaultBroker, kafkaapi.SourceDefault
 	hours := layer("log.retention.hours", "168", static)
@@ -87,9 +87,13 @@ func TestLosses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			planned := configs.Planned{Entity: test.entity, Change: test.change, Hidden: test.hidden}
-			edit, _ := configs.EditOf(t.Context(), planned)
-			got := newInheritance(edit, test.brokers.concernedBy(planned), riskcheck.EarlierChanges{}).DefaultCauses()
+			change := BrokerConfigs{Configs: Configs{Entity: test.entity, Change: test.change, Hidden: test.hidden}}
+			for _, broker := range test.brokers {
+				change.Brokers = append(change.Brokers, Broker{EntityConfigs: broker})
+			}
+			change.record(new(Facts))
+
+			got := change.inheritance.DefaultLoss().Causes()
 			if got != strings.Join(test.want, "\n") {
 				t.Errorf("losses are %q, expected %q", got, test.want)
 			}

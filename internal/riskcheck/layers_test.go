@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package configs
+package riskcheck
 
 import (
 	"testing"
@@ -36,7 +36,13 @@ func TestValueAfterAReset(t *testing.T) {
 				test.want = risk.Unknown
 			}
 			config := kafkaapi.Config{Name: "retention.ms", Source: kafkaapi.SourceDynamicTopic, Synonyms: test.layers}
-			if got := afterReset(config); got != test.want {
+			layers := layersOf(kafkaapi.EntityConfigs{Entity: kafkaapi.Topic("orders"), Configs: []kafkaapi.Config{config}})
+			topic := risk.Inheritance{
+				Own:     layers[risk.TopicLevel],
+				Brokers: map[int32]risk.Layers{1: layers},
+				Planned: risk.Edit{Reset: []string{config.Name}},
+			}
+			if got := topic.TopicChanges()[0].Will[config.Name]; got != test.want {
 				t.Errorf("after a reset it is %q, expected %q", got, test.want)
 			}
 		})

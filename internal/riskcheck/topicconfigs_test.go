@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MPL-2.0
 
-package configs
+package riskcheck
 
 import (
 	"strings"
@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-func TestLosses(t *testing.T) {
+func TestLossesOfATopic(t *testing.T) {
 	t.Parallel()
 	own := func(name, value, inherited string) kafkaapi.Config {
 		return kafkaapi.Config{Name: name, Value: value, Source: kafkaapi.SourceDynamicTopic, Synonyms: []kafkaapi.Synonym{
@@ -100,8 +100,8 @@ func TestLosses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			edit, _ := EditOf(t.Context(), Planned{Entity: kafkaapi.Topic("orders"), Change: test.change, Hidden: test.hidden})
-			layers := LayersOf(kafkaapi.EntityConfigs{Entity: kafkaapi.Topic("orders"), Configs: test.before})
+			edit := Configs{Entity: kafkaapi.Topic("orders"), Change: test.change, Hidden: test.hidden}.edit()
+			layers := layersOf(kafkaapi.EntityConfigs{Entity: kafkaapi.Topic("orders"), Configs: test.before})
 			inheritance := risk.Inheritance{Own: layers[risk.TopicLevel], Brokers: map[int32]risk.Layers{1: layers}, Planned: edit}
 			if got := inheritance.Loss().Causes(); got != strings.Join(test.want, "\n") {
 				t.Errorf("losses are %q, expected %q", got, test.want)

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package configs
+
+import (
+	"context"
+
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
+)
+
+// Risks returns the change as the risk checks need it.
+func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
+	return riskcheck.Configs{
+		Entity:  p.Entity,
+		Change:  p.Change,
+		Hidden:  p.Hidden,
+		Secrets: p.Secrets,
+		Request: runstate.PlanToken(ctx),
+	}
+}
+
+// NewTopic returns the configs of a topic that does not exist yet, as the risk checks need them.
+func (v Values) NewTopic(name string) riskcheck.NewTopic {
+	return riskcheck.NewTopic{
+		Name:      name,
+		Declared:  declaredOrUnknown(v),
+		IsUnknown: v.Config.IsUnknown(),
+		Hidden:    hiddenKeys(v, Values{}),
+	}
+}
+
+func declaredOrUnknown(config Values) risk.Values {
+	values := risk.Values{}
+	for _, declared := range []types.Map{config.Config, config.Sensitive, config.WriteOnly} {
+		for key, element := range declared.Elements() {
+			if text, _ := element.(types.String); text.IsUnknown() {
+				values[key] = risk.Unknown
+			} else if !text.IsNull() {
+				values[key] = configset.Trim(text.ValueString())
+			}
+		}
+	}
+	return values
+}
