@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MPL-2.0
 
 // Package risk decides what a planned change does to the running cluster. Its rules are pure functions from
-// facts to findings. Resources read the facts, and runstate.Run.Report turns the findings into diagnostics.
+// facts to findings. Package riskcheck reads the facts and calls them.
 //
 //	finding.go       the names of risks, and the three kinds of findings
 //	policy.go        fail_on_risks and accept_risks
@@ -21,7 +21,7 @@
 //	together.go      min.insync.replicas together with other changes of the plan
 //	startup.go       rules: values with which a broker does not start
 //	listeners.go     rules: listeners, and how clients log in
-//	quotas.go        rules: quotas, and quotatraffic.go those that the traffic exceeds
+//	quotas.go        rules: quotas, and quotatraffic.go those that the stored traffic exceeds
 //	acls.go          rules: ACLs that lock out Terraform or everyone; authorizer.go reads ACLs as Kafka does
 //	dialect.go       how versions of Kafka differ in that, and which hosts an ACL matches
 //	aclchanges.go    all changes of ACLs in a plan; access.go: which clients they take access from

@@ -2,4 +2,21 @@
 
 // Package riskcheck is the one place that checks risks. A resource describes its Change, and passes it to
 // runstate.Run.CheckRisks. Each check of the list reads Facts, and calls the pure rules of package risk.
+//
+//	checks.go         the list of all checks
+//	check.go          Change, and how a check of the list runs
+//	changes.go        the changes of configs and replicas that add up in one plan
+//	facts.go          Facts: the data that one plan reads once
+//
+// Each kind of change has a file with the functions of its checks: topicconfigs.go, brokerconfigs.go, newconfigs.go,
+// deletion.go, replicas.go, partitions.go, quotas.go, credential.go and acl.go. The other files read facts:
+//
+//	layers.go         described configs as the levels of risk.Inheritance
+//	inheritance.go    the values that one topic inherits from each of its brokers
+//	alltopics.go      the names, configs and partitions of all topics
+//	records.go        offsets and sizes; loss.go reads as many facts as a loss of records needs
+//	writes.go         the latest records; limits.go adds the facts that a limit on records needs
+//	groups.go         consumer groups; applications.go finds Kafka Streams and Kafka Connect among them
+//	authorizer.go     ACLs; uses.go finds the applications that run on their resources
+//	self.go           how brokers see Terraform
 package riskcheck
