@@ -13,21 +13,15 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// allTopics has the names of the topics, and why some may be missing.
-type allTopics struct {
-	names   []string
-	notRead string
-}
-
 // AllTopics returns the topics of the cluster, sorted, and why some may be missing. Metadata leaves out the topics that
 // the principal may not describe, but the log directories show them.
 func (f *Facts) AllTopics(ctx context.Context) (names []string, reason string) {
-	found := f.allTopics.Value(func() allTopics {
-		names, err := f.kafka.TopicNames(ctx)
-		sizes, sizesErr := f.PartitionSizes(ctx)
-		names = slices.AppendSeq(names, maps.Keys(sizes))
+	found := f.allTopics.Value(func() topicNames {
+		listed := f.topicNames(ctx)
+		sizes, err := f.PartitionSizes(ctx)
+		names := slices.AppendSeq(slices.Clone(listed.names), maps.Keys(sizes))
 		slices.Sort(names)
-		return allTopics{slices.Compact(names), notRead(cmp.Or(err, sizesErr))}
+		return topicNames{slices.Compact(names), cmp.Or(listed.notRead, notRead(err))}
 	})
 	return found.names, found.notRead
 }

@@ -5,6 +5,7 @@ package riskcheck
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -77,4 +78,9 @@ func connectGroups(ctx context.Context, f *Facts) (names []string, reason string
 		}
 	}
 	return names, reason
+}
+
+// isStreamsTopic reports whether a topic has a name that Kafka Streams gives to the internal topics of an application.
+func isStreamsTopic(application, topic string) bool {
+	return strings.HasPrefix(topic, application+"-") && looksInternal(topic[len(application)+1:])
 }

@@ -35,7 +35,13 @@ var checks = []check{
 
 	// Quotas
 	{"the values of quotas", on(lowQuotas), needs("Quotas", "Self"), fails},
-	{"the traffic under a quota", on(quotasBelowTraffic), needs("Quotas", "AllTopics", "Writes", "PartitionSizes", "Recompressed"), notes},
+	{"the traffic under a quota", on(quotasBelowTraffic),
+		needs("Quotas", "ACLs", "AllTopics", "Writes", "PartitionSizes", "Recompressed"), notes},
+
+	// Credentials
+	{"Terraform's own credential", on(ownCredential), needs(), fails},
+	{"the credential of a protected principal", on(protectedCredential), needs(), fails},
+	{"the applications that log in with a credential", on(usedCredential), needs("TopicsInUse"), notes},
 
 	// TopicDeletion
 	{"the records of a deleted topic", on(deletedRecords), needs("Records", "PartitionSizes", "Groups"), fails},

@@ -33,7 +33,7 @@ type Facts struct {
 	writes       knownWrites
 	quotas       lazy.Cell[allQuotas]
 
-	allTopics       lazy.Cell[allTopics]
+	allTopics       lazy.Cell[topicNames]
 	allTopicConfigs lazy.Cell[allTopicConfigs]
 	allPartitions   lazy.Cell[map[string]kafkaapi.TopicDescription]
 }

@@ -34,12 +34,6 @@ func (f *Facts) GroupsOf(ctx context.Context, topic string) (groups []*kafkaapi.
 	return index.ofTopic[topic], index.notRead
 }
 
-// isStreamsTopic reports whether a topic has a name that Kafka Streams gives to the internal topics of an application.
-func isStreamsTopic(application, topic string) bool {
-	rest, ok := strings.CutPrefix(topic, application+"-")
-	return ok && (strings.HasSuffix(rest, "-changelog") || strings.HasSuffix(rest, "-repartition"))
-}
-
 func (f *Facts) groups(ctx context.Context) groupIndex {
 	return f.groupIndex.Value(func() groupIndex {
 		groups, err := f.kafka.ConsumerGroups(ctx)

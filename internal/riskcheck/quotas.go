@@ -4,7 +4,6 @@ package riskcheck
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -62,44 +61,51 @@ func quotasBelowTraffic(ctx context.Context, f *Facts, q Quotas) []risk.Finding 
 
 		var writers risk.Writers
 		if change.Lowers(risk.ProducerRate) && declared.Entity.User != "" {
-			writers = writersOf(ctx, f, func(user string) bool { return limits(all, declared.Entity, user) })
+			writers = writersOf(ctx, f, all, declared.Entity)
 		}
 		findings = append(findings, change.TrafficFindings(writers)...)
 	}
 	return findings
 }
 
-// limits reports whether the ProducerRate of an entity with a user or the default user may apply to a user.
-func limits(all allQuotas, e kafkaapi.QuotaEntity, user string) bool {
-	hasOwnRate := all[kafkaapi.QuotaEntity{User: user}][risk.ProducerRate] > 0
-	return e.User == user || e.User == kafkaapi.QuotaDefault && !hasOwnRate
+// limitedWriters returns the Allows to write topics of the users that the ProducerRate of an entity may limit.
+func limitedWriters(acls risk.ACLFacts, all allQuotas, e kafkaapi.QuotaEntity) map[string][]risk.ACL {
+	isDefault, principal := e.User == kafkaapi.QuotaDefault, "User:"+e.User
+	if isDefault {
+		principal = "User:*"
+	}
+
+	byUser := map[string][]risk.ACL{}
+	for _, acl := range acls.Allows(principal, "Topic", "Write") {
+		user, isUser := strings.CutPrefix(acl.Principal, "User:")
+		hasOwnRate := all[kafkaapi.QuotaEntity{User: user}][risk.ProducerRate] > 0
+		if isUser && (user == e.User || isDefault && !hasOwnRate) {
+			byUser[user] = append(byUser[user], acl)
+		}
+	}
+	return byUser
 }
 
-// writersOf returns the traffic of the topics that some users may write.
-func writersOf(ctx context.Context, f *Facts, isLimited func(user string) bool) risk.Writers {
-	listed, err := f.kafka.AllACLs(ctx)
-	if errors.Is(err, kafkaapi.ErrNoAuthorizer) || errors.Is(err, kafkaapi.ErrUnsupported) {
-		return risk.Writers{} // nothing links a user to a topic
-	}
+// writersOf returns the traffic of the topics that the users of an entity may write. Without an authorizer, nothing
+// links a user to a topic.
+func writersOf(ctx context.Context, f *Facts, all allQuotas, e kafkaapi.QuotaEntity) risk.Writers {
+	acls, reason, _ := f.ACLs(ctx)
+	writers := risk.Writers{Topics: map[string][]string{}, NotRead: reason}
 
-	writers := risk.Writers{Topics: map[string][]string{}, NotRead: notRead(err)}
-	var all []string
-	for _, acl := range listed {
-		user, isUser := strings.CutPrefix(acl.Principal, "User:")
-		writes := acl.Permission == "Allow" && acl.ResourceType == "Topic" && (acl.Operation == "Write" || acl.Operation == "All")
-		if !isUser || !writes || !isLimited(user) {
-			continue
+	var topics []string
+	for user, allows := range limitedWriters(acls, all, e) {
+		var names []string
+		names, writers.NotRead = f.AllTopics(ctx)
+		for _, name := range names {
+			if slices.ContainsFunc(allows, func(acl risk.ACL) bool { return acl.Covers(name) }) {
+				writers.Topics[user], topics = append(writers.Topics[user], name), append(topics, name)
+			}
 		}
-
-		names, reason := f.AllTopics(ctx)
-		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !risk.ACL(acl).Covers(name) })
-		writers.Topics[user] = slices.Compact(slices.Sorted(slices.Values(append(writers.Topics[user], names...))))
-		writers.NotRead, all = reason, append(all, names...)
 	}
 
-	writers.Writes = sizedWrites(ctx, f, slices.Compact(slices.Sorted(slices.Values(all)))...)
-	writers.Recompressed = f.Recompressed(ctx, slices.DeleteFunc(slices.Sorted(maps.Keys(writers.Writes)),
-		func(topic string) bool { return !writers.Writes[topic].Recent() }))
+	topics = slices.Compact(slices.Sorted(slices.Values(topics)))
+	writers.Writes = sizedWrites(ctx, f, topics...)
+	writers.Recompressed = f.Recompressed(ctx, slices.DeleteFunc(topics, func(name string) bool { return !writers.Writes[name].Recent() }))
 	return writers
 }
 

@@ -107,9 +107,10 @@ func (f *Facts) reads(ctx context.Context) []risk.Use {
 // does not show a changelog among the topics that it reads, and that may be quiet for hours.
 func (f *Facts) internalTopics(ctx context.Context, group *kafkaapi.ConsumerGroup) []risk.Use {
 	topics := group.StreamsTopics
-	if group.Members != 0 && (group.ReadsUnknown || group.Streams && group.ProtocolType != "streams") {
+	if group.Members != 0 && mayHideTopics(group) {
+		groups, _ := f.Groups(ctx)
 		for _, topic := range f.topicNames(ctx).names {
-			if strings.HasPrefix(topic, group.Name+"-") && looksInternal(topic) {
+			if isStreamsTopic(group.Name, topic) && applicationOf(groups, topic) == group {
 				topics = append(slices.Clip(topics), topic)
 			}
 		}

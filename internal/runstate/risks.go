@@ -15,9 +15,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
-// ChecksRisks reports whether resources read facts for the rules of package risk. They do not in the plans
-// that Terraform repeats during an apply: the user has approved the plan, and new records or the apply's own
-// writes must not stop it halfway.
+// ChecksRisks reports whether CheckRisks reads the cluster, so that a resource can skip requests of its own. It does
+// not in the plans that Terraform repeats during an apply: the user has approved the plan, and new records or the
+// apply's own writes must not stop it halfway.
 func (r *Run) ChecksRisks() bool { return r.Kafka != nil && !r.Command.isCertainlyApply() }
 
 // CheckRisks runs all checks on a planned change, and returns their findings as warnings and errors.
@@ -25,11 +25,8 @@ func (r *Run) CheckRisks(ctx context.Context, change riskcheck.Change) diag.Diag
 	if r.Command.isCertainlyApply() {
 		return nil
 	}
-	return r.Report(riskcheck.Check(ctx, r.Facts(), change)...)
+	return r.Report(riskcheck.Check(ctx, r.Plan().facts.Value(r.newFacts), change)...)
 }
-
-// Facts returns the facts of the plan that a request belongs to.
-func (r *Run) Facts() *riskcheck.Facts { return r.Plan().facts.Value(r.newFacts) }
 
 func (r *Run) newFacts() *riskcheck.Facts {
 	return riskcheck.NewFacts(r.Kafka, riskcheck.Settings{

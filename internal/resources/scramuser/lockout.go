@@ -5,12 +5,11 @@ package scramuser
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // checkRisks reports a plan that deletes a credential or changes its password. In a destroy, config and plan are zero values.
@@ -19,52 +18,38 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model) di
 		return nil
 	}
 
-	findings := r.checkOwn(config, plan, state)
+	change := riskcheck.Credentials{Own: r.ownChange(config, plan, state)}
 	if former := state.credential(); former.User != "" && !r.Run.Kafka.LogsInWith(former) {
-		findings = append(findings, r.checkOther(ctx, config, plan, state)...)
+		change.Other, change.IsTakenOver = formerChange(config, plan, state), r.Run.Managed(former).IsOwned()
 	}
-	return r.Run.Report(findings...)
+	return r.Run.CheckRisks(ctx, change)
 }
 
-// checkOwn judges the credential with which Terraform logs in.
-func (r *Resource) checkOwn(config, plan, state model) []risk.Finding {
+// ownChange returns the change of the credential with which Terraform logs in.
+func (r *Resource) ownChange(config, plan, state model) riskcheck.Credential {
 	kafka, own, change := r.Run.Kafka, plan.credential(), risk.KeepsPassword
 	switch isOwn := kafka.LogsInWith(own); {
 	case !isOwn && kafka.LogsInWith(state.credential()):
 		own, change = state.credential(), risk.DeletesCredential
 	case !isOwn || !hasPassword(config):
-		return nil
 	case config.PasswordWO.IsUnknown() || plan.Password.IsUnknown():
 		change = risk.UnknownPassword
 	case !kafka.HasPassword(cmp.Or(config.PasswordWO.ValueString(), plan.Password.ValueString())):
 		change = risk.OtherPassword
 	}
-
-	return risk.OwnCredential(own.User, string(own.Mechanism), change)
+	return riskcheck.Credential{User: own.User, Mechanism: string(own.Mechanism), Change: change}
 }
 
-// checkOther judges the credential in the state if it belongs to a protected principal or to an application.
-func (r *Resource) checkOther(ctx context.Context, config, plan, state model) []risk.Finding {
-	former, change := state.credential(), risk.OtherPassword
+// formerChange returns the change of the credential in the state.
+func formerChange(config, plan, state model) riskcheck.Credential {
+	former, change := state.credential(), risk.KeepsPassword
 	switch {
 	case plan.credential() != former:
 		change = risk.DeletesCredential
-	case !hasNewPassword(config, plan, state):
-		return nil
+	case hasNewPassword(config, plan, state):
+		change = risk.OtherPassword
 	}
-
-	principal := "User:" + former.User
-	switch protected := r.Run.ProtectedPrincipals; {
-	case slices.Contains(protected, principal):
-		return risk.ProtectedCredential(former.User, string(former.Mechanism), change)
-	case slices.Contains(protected, ""):
-		return []risk.Finding{risk.NotChecked(risk.Lockout, "credential/"+former.User,
-			fmt.Sprintf("whether %q is protected", principal), "protected_principals is not known until the apply.")}
-	case change == risk.DeletesCredential && r.Run.Managed(former).IsOwned():
-		return nil // another resource takes it over
-	default:
-		return risk.UsedCredential(former.User, string(former.Mechanism), change, r.Run.Facts().TopicsInUse(ctx, principal))
-	}
+	return riskcheck.Credential{User: former.User, Mechanism: string(former.Mechanism), Change: change}
 }
 
 // hasNewPassword reports whether the apply may write another password than Kafka has. Only the state can show that it does not.
