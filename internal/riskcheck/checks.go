@@ -10,7 +10,7 @@ var checks = []check{
 	{"the applications that need an ACL", on(aclOutages), needs("ACLs", "ACLsWithDefault", "Uses"), fails},
 
 	// TopicConfigs
-	{"the records that a topic's configs delete", on(topicLoss), needs("TopicConfigs", "Records", "PartitionSizes", "Groups"), fails},
+	{"the records that a topic's configs delete", on(topicLoss), needs("TopicConfigs", "Records", "PartitionSizes", "GroupsOf"), fails},
 	{"the values of a topic's configs", on(topicOutage), needs("TopicConfigs"), fails},
 	{"a topic's limits on records", on(topicLimits), needs("TopicConfigs", "Writes", "PartitionSizes", "Producers"), notes},
 	{"the topics of Kafka Connect", on(topicOfConnect), needs("TopicConfigs", "Groups"), notes},
@@ -20,7 +20,7 @@ var checks = []check{
 	{"the configs of an unknown topic or broker", on(unnamedRisks), needs(), fails},
 
 	// BrokerConfigs
-	{"the records that a default deletes", on(inheritedLoss), needs("AllTopicConfigs", "Records", "PartitionSizes", "Groups"), fails},
+	{"the records that a default deletes", on(inheritedLoss), needs("AllTopicConfigs", "Records", "PartitionSizes", "GroupsOf"), fails},
 	{"a default with the configs of topics", on(inheritedOutage), needs("AllTopicConfigs", "AllPartitions"), fails},
 	{"several changes of min.insync.replicas", on(inheritedMinimum), needs("AllTopicConfigs", "AllPartitions"), notes},
 	{"the values of a broker's configs", on(brokerOutage), needs("LiveBrokers", "Self", "AllTopicConfigs", "AllPartitions"), fails},
@@ -44,6 +44,6 @@ var checks = []check{
 	{"the applications that log in with a credential", on(usedCredential), needs("TopicsInUse"), notes},
 
 	// TopicDeletion
-	{"the records of a deleted topic", on(deletedRecords), needs("Records", "PartitionSizes", "Groups"), fails},
+	{"the records of a deleted topic", on(deletedRecords), needs("Records", "PartitionSizes", "GroupsOf", "Groups"), fails},
 	{"the Streams applications of a deleted topic", on(deletedFromStreams), needs("Groups"), notes},
 }

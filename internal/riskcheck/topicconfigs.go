@@ -37,9 +37,9 @@ func (c *TopicConfigs) offline(reason string) []risk.Finding {
 	return []risk.Finding{risk.LossNotChecked(c.Entity.Name, c.Entity.String(), reason).Quietly()}
 }
 
-// judge reads the topic once for all checks. It calls unread with the reason if that fails, and neither function if
+// withTopic reads the topic once for all checks. It calls unread with the reason if that fails, and neither function if
 // the topic does not exist.
-func (c *TopicConfigs) judge(
+func (c *TopicConfigs) withTopic(
 	ctx context.Context, f *Facts, read func(describedTopic) []risk.Finding, unread func(object, title, reason string) risk.Finding,
 ) []risk.Finding {
 	topic := c.topic.Value(func() describedTopic { return f.TopicConfigs(ctx, c.Entity, c.edit()) })
@@ -59,7 +59,7 @@ func topicLoss(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Finding {
 	if !c.concerns(risk.DataLoss) {
 		return nil
 	}
-	return c.judge(ctx, f, func(topic describedTopic) []risk.Finding {
+	return c.withTopic(ctx, f, func(topic describedTopic) []risk.Finding {
 		return judgeLoss(ctx, f, topic.inheritance.Loss())
 	}, risk.LossNotChecked)
 }
@@ -68,7 +68,7 @@ func topicOutage(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Finding 
 	if !risk.MayStopTopic(c.Change.Set, c.Change.Delete) {
 		return nil
 	}
-	return c.judge(ctx, f, func(topic describedTopic) []risk.Finding {
+	return c.withTopic(ctx, f, func(topic describedTopic) []risk.Finding {
 		present := risk.Replication{Partitions: replicaCounts(topic.partitions), Capped: f.kafka.CapsMinInSync()}
 		together := topic.inheritance.Together(present, c.earlier.ofTopics[c.Entity.Name].replicas)
 
@@ -86,7 +86,7 @@ func topicLimits(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Finding 
 	if !risk.ConcernsLimits(c.Change.Keys()) {
 		return nil
 	}
-	return c.judge(ctx, f, func(topic describedTopic) []risk.Finding {
+	return c.withTopic(ctx, f, func(topic describedTopic) []risk.Finding {
 		return judgeLimits(ctx, f, topic.inheritance.RecordLimits())
 	}, risk.LimitsNotRead)
 }
@@ -95,7 +95,7 @@ func topicOfConnect(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Findi
 	if !slices.Contains(c.Change.Keys(), risk.CleanupPolicy) || !risk.MayBeOfConnect(c.Entity.Name) {
 		return nil
 	}
-	return c.judge(ctx, f, func(topic describedTopic) []risk.Finding {
+	return c.withTopic(ctx, f, func(topic describedTopic) []risk.Finding {
 		changes := topic.inheritance.TopicChanges()
 		i := slices.IndexFunc(changes, risk.ConfigChange.EndsPureCompaction)
 		if i < 0 {
