@@ -61,6 +61,9 @@ func IsTrue(text string) bool { return Equal(Boolean, text, "true") }
 // Integer returns the integer that a broker reads from the text, and false if there is none.
 func Integer(text string) (int64, bool) { return integer(Trim(text)) }
 
+// Number returns the value of a config of any numeric type.
+func Number(text string) (float64, bool) { return javaDouble(Trim(text)) }
+
 // ListContains reports whether a broker reads the text as a list with this item.
 func ListContains(text, item string) bool { return slices.Contains(listItems(Trim(text)), item) }
 

@@ -81,6 +81,15 @@ func (c *Client) CapsMinInSync() bool {
 	return c.transport.Offers(apiFetch, version)
 }
 
+// ForgetsTopicConfigs reports whether the brokers may have the defect KAFKA-9254 of Kafka up to 2.4.0, and whether they
+// certainly do. Kafka 2.4 added reassignments, and 2.5 version 7 of JoinGroup. Call it after a request has succeeded.
+func (c *Client) ForgetsTopicConfigs() (may, certainly bool) {
+	const apiJoinGroup, version = 11, 7
+
+	may = c.hasZooKeeper() && !c.transport.Offers(apiJoinGroup, version)
+	return may, may && !c.transport.Offers(opReassign.key, 0)
+}
+
 // ErrNotValidated means that the brokers did not check a change. It may be valid or not.
 var ErrNotValidated = errors.New("the brokers did not check the change")
 

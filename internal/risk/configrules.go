@@ -35,6 +35,7 @@ var configRules = []configRule{
 	batchSize.of(segmentBytes),
 	{Outage, []string{segmentBytes, maxMessageBytes}, batchAboveSegment},
 	{Outage, []string{segmentBytes}, segmentBelowStoredBatch},
+	{Outage, []string{dirtyRatio}, neverDirtyEnough},
 	recordSize.of("max.decompressed.message.bytes"),
 	recordAge.of(timestampBefore, timestampType),
 	recordAge.of(timestampDifference, timestampType),
@@ -43,10 +44,22 @@ var configRules = []configRule{
 	// Only brokers have these configs.
 	{Outage, []string{flushInterval}, negativeFlush},
 	{Outage, []string{brokerMinLag, brokerMaxLag}, crossedLags},
+	cleanerSpeed.of(cleanerRate),
+	cleanerPause.of(cleanerBackoff),
+	{Outage, []string{cleanerBackoff}, longCleanerPause},
+	{Outage, restartsCleaner, sleepingCleaner},
+	{Outage, []string{cleanerBuffer, cleanerThreads}, emptyCleanerBuffer},
+	{Outage, []string{loadFactor}, wrongLoadFactor},
+	{Outage, []string{dedupeBuffer, cleanerThreads}, oversizedDedupeBuffer},
+	beyondHeap(dedupeBuffer, 128<<20),
+	beyondHeap(cleanerBuffer, 512<<10),
 	producerMemory.of("producer.id.expiration.ms"),
 	connectionCount.of(maxConnections),
 	connectionCount.of(connectionsPerIP),
 	connectionRate.of("max.connection.creation.rate"),
+	{Outage, []string{connectionsOfIPs}, overrideOfHostName},
+	{Outage, []string{connectionsOfIPs}, lowOverride},
+	{Outage, []string{listenersKey}, unopenedListener},
 	onListener(Outage, listenersKey, closedListener),
 	onListener(Outage, advertisedListeners, unadvertisedListener),
 	onListener(Outage, saslMechanisms, fewerMechanisms, "SASL_PLAINTEXT", "SASL_SSL"),
@@ -76,6 +89,7 @@ var brokerKeys = map[string]string{
 	"message.timestamp.after.max.ms":  "log.message.timestamp.after.max.ms",
 	"message.timestamp.before.max.ms": "log.message.timestamp.before.max.ms",
 	"message.timestamp.type":          "log.message.timestamp.type",
+	"min.cleanable.dirty.ratio":       "log.cleaner.min.cleanable.ratio",
 	"min.compaction.lag.ms":           "log.cleaner.min.compaction.lag.ms",
 	"preallocate":                     "log.preallocate",
 	"retention.bytes":                 "log.retention.bytes",
@@ -120,6 +134,8 @@ type Effect struct {
 	Harmless bool
 	// summary is that of the note about an outage. The default is lowLimit.
 	summary string
+	// stopsStart says that a broker certainly does not start with the new values.
+	stopsStart bool
 	// unchecked says that a fact is missing. Reason names it.
 	unchecked bool
 

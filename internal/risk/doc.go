@@ -20,6 +20,10 @@
 //	insync.go        rules: min.insync.replicas and the replicas in sync
 //	together.go      min.insync.replicas together with other changes of the plan
 //	startup.go       rules: values with which a broker does not start
+//	index.go         rules: an index that is smaller than those of the active segments
+//	cleaner.go       rules: values that stop compaction
+//	addresses.go     rules: hosts and ports that a broker needs at its start
+//	oldkafka.go      rules: defects of old versions
 //	listeners.go     rules: listeners, and how clients log in
 //	quotas.go        rules: quotas, and quotatraffic.go those that the stored traffic exceeds
 //	acls.go          rules: ACLs that lock out Terraform or everyone; authorizer.go reads ACLs as Kafka does

@@ -32,6 +32,8 @@ type floor struct {
 	// Values below works are an outage. It is 0 if all values work.
 	works   int64
 	failure string
+	// stopsStart says that brokers do not start with such a value.
+	stopsStart bool
 	// Other values below robust are a note.
 	robust   int64
 	weakness string
@@ -44,10 +46,11 @@ const manySegments = "Each segment keeps files open, and a broker stops when it 
 var (
 	// An entry of the time index has 12 bytes. KIP-1030 raises the minimums of this and the next two.
 	indexSize = floor{
-		works:    12,
-		failure:  "An index of this size holds no entry. New partitions accept no records, and brokers fail at their next start.",
-		robust:   1 << 10,
-		weakness: "Kafka begins a new segment whenever the index is full. " + manySegments,
+		works:      12,
+		failure:    "An index of this size holds no entry. New partitions accept no records, and brokers fail at their next start.",
+		stopsStart: true,
+		robust:     1 << 10,
+		weakness:   "Kafka begins a new segment whenever the index is full. " + manySegments,
 	}
 	segmentTime = floor{
 		robust:   60_000,
@@ -114,25 +117,25 @@ func (f floor) of(key string, switches ...string) configRule {
 }
 
 func (f floor) judge(c ConfigChange, key string) (Effect, bool) {
-	will, isNumber := configset.Integer(c.will(key))
+	will, isNumber := configset.Number(c.will(key))
 
 	switch {
 	case f.applies != nil && !f.applies(c):
 		return Effect{}, false
 	case c.will(key) == Unknown:
 		return valueUnknown, f.works > 0
-	case !isNumber || will < 0: // brokers reject it
+	case !isNumber || will < 0: // brokers reject it, or it is no limit
 		return Effect{}, false
-	case will < f.works:
-		return Effect{Reason: f.failure + " Set a higher value.", Harmless: f.wasLower(c, key, will)}, true
+	case will < float64(f.works):
+		return Effect{Reason: f.failure + " Set a higher value.", Harmless: f.wasLower(c, key, will), stopsStart: f.stopsStart}, true
 	default:
-		return Effect{Reason: f.weakness, Harmless: true}, will < f.robust
+		return Effect{Reason: f.weakness, Harmless: true}, will < float64(f.robust)
 	}
 }
 
 // wasLower reports whether a lower value is in effect now, so that the change makes nothing worse.
-func (f floor) wasLower(c ConfigChange, key string, will int64) bool {
-	was, isNumber := configset.Integer(c.was(key))
+func (f floor) wasLower(c ConfigChange, key string, will float64) bool {
+	was, isNumber := configset.Number(c.was(key))
 	unchanged := c
 	unchanged.Will = c.Was
 

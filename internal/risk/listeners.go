@@ -110,10 +110,7 @@ func (c ConfigChange) isReadTooLate(key string) bool {
 
 // closedListener: a listener is removed, or gets another port while clients are still sent to the former one.
 func closedListener(c ConfigChange) string {
-	port := func(list string) string {
-		address := configset.ByListener(list)[c.listener.name]
-		return address[strings.LastIndex(address, ":")+1:]
-	}
+	port := func(list string) string { return portOf(configset.ByListener(list)[c.listener.name]) }
 
 	if port(c.was(listenersKey)) == port(c.will(listenersKey)) {
 		return ""
@@ -215,12 +212,13 @@ func oldTLS(c ConfigChange) string {
 	return c.afterRestart("all clients that need TLS 1.2 or later")
 }
 
-// ownAddressBlocked: brokers close each connection from an address whose limit is 0, so Terraform cannot undo it.
+// ownAddressBlocked: brokers close each connection from an address whose limit is 0 or less, so Terraform cannot undo it.
 func ownAddressBlocked(c ConfigChange) (Effect, bool) {
 	limit := c.will(connectionsPerIP)
-	for _, item := range itemsOf(c.will(connectionsOfIPs)) {
-		if i := strings.LastIndex(item, ":"); i > 0 && matchesHost(item[:i], c.Self.Address) {
-			limit = item[i+1:]
+	byHost := overrides(c.will(connectionsOfIPs))
+	for _, host := range slices.Sorted(maps.Keys(byHost)) {
+		if matchesHost(host, c.Self.Address) {
+			limit = byHost[host]
 		}
 	}
 	if limit == Unknown || c.will(connectionsOfIPs) == Unknown {
@@ -229,5 +227,5 @@ func ownAddressBlocked(c ConfigChange) (Effect, bool) {
 
 	n, isNumber := configset.Integer(limit)
 	return Effect{Reason: fmt.Sprintf("Brokers close all new connections from %s, which is Terraform's own address unless "+
-		"a proxy or NAT changes it. Give it a limit above 0 in %s.", c.Self.Address, connectionsOfIPs)}, isNumber && n == 0
+		"a proxy or NAT changes it. Give it a limit above 0 in %s.", c.Self.Address, connectionsOfIPs)}, isNumber && n <= 0
 }

@@ -177,7 +177,7 @@ func TestBrokerOutage(t *testing.T) {
 		"max.connections.per.ip.overrides=10.0.0.1:9 max.connections.per.ip=0": outage,
 		"max.connections.per.ip.overrides=10.0.0.2:9 max.connections.per.ip=0": both,
 
-		"listeners=OWN://h:1,APP://h:2,TLS://h:3,NEW://h:4": "",
+		"listeners=OWN://h:1,APP://h:2,TLS://h:3,NEW://h:4": "note",
 		"listeners=OWN://h:1,TLS://h:3":                     outage,
 		"listeners=OWN://h:9,APP://h:2,TLS://h:3":           both,
 		"listeners=?": "outage:b? lockout:b?",

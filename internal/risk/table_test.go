@@ -42,8 +42,8 @@ func TestGuideHasEachRuleAboutOutages(t *testing.T) {
 }
 
 func TestGuideHasTheFloors(t *testing.T) {
-	below := regexp.MustCompile(`^ below (\d+) ?(KiB|second|minute)?`)
-	units := map[string]int{"": 1, "KiB": 1024, "second": 1000, "minute": 60_000}
+	below := regexp.MustCompile(`^ below (\d+) ?(KiB|MiB|second|minute)?`)
+	units := map[string]int{"": 1, "KiB": 1024, "MiB": 1 << 20, "second": 1000, "minute": 60_000}
 	verdict := func(key string, value int) string {
 		change, _ := setting(Values{cleanupPolicy: "compact"}, fmt.Sprintf("%s=%d", key, value))
 		return verdicts(TopicOutage("t", change))
@@ -53,7 +53,7 @@ func TestGuideHasTheFloors(t *testing.T) {
 		for i, want := range []string{"outage:t", "note"} {
 			found := below.FindStringSubmatch(cells[i])
 			if found == nil {
-				if verdict(key, 1) == want {
+				if strings.TrimSpace(cells[i]) == "" && verdict(key, 1) == want {
 					t.Errorf("%s = 1 is reported as %s, and the guide has no floor", key, want)
 				}
 				continue
@@ -71,7 +71,7 @@ func TestGuideHasTheFloors(t *testing.T) {
 // unless worstCase has a value for it.
 func TestWorstCaseCoversEachOutageOfATopic(t *testing.T) {
 	samples := []string{"0", "100000", "1073741824", "compact", "CreateTime", "true"}
-	brokerOnly := []string{brokerMinLag, brokerMaxLag}
+	brokerOnly := []string{brokerMinLag, brokerMaxLag, cleanerThreads}
 
 	var configs []string
 	for _, key := range slices.Concat(Keys(Names()...), slices.Collect(maps.Keys(brokerKeys))) {

@@ -213,6 +213,16 @@ func brokerOutage(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Findin
 	return append(risk.BrokerOutage(c.object(), c.Entity.String(), alone), together...)
 }
 
+// forgottenTopicConfigs needs no request. The versions of the requests show the age of the brokers.
+func forgottenTopicConfigs(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding {
+	keys := risk.TopicDefaults(c.Change.Keys())
+	may, certainly := f.kafka.ForgetsTopicConfigs()
+	if len(keys) == 0 || !may {
+		return nil
+	}
+	return []risk.Finding{risk.ForgottenTopicConfigs(c.object(), c.Entity.String(), keys, certainly)}
+}
+
 func (c *BrokerConfigs) outageNotRead(err error) []risk.Finding {
 	var findings []risk.Finding
 	for _, name := range []risk.Name{risk.Outage, risk.Lockout} {

@@ -13,6 +13,7 @@ var checks = []check{
 	{"the records that a topic's configs delete", on(topicLoss), needs("TopicConfigs", "Records", "PartitionSizes", "GroupsOf"), fails},
 	{"the values of a topic's configs", on(topicOutage), needs("TopicConfigs"), fails},
 	{"a topic's limits on records", on(topicLimits), needs("TopicConfigs", "Writes", "PartitionSizes", "Producers"), notes},
+	{"the indexes of a topic", on(topicIndex), needs("TopicConfigs", "PartitionSizes"), notes},
 	{"the topics of Kafka Connect", on(topicOfConnect), needs("TopicConfigs", "Groups"), notes},
 
 	// NewTopic, UnnamedConfigs
@@ -25,6 +26,8 @@ var checks = []check{
 	{"several changes of min.insync.replicas", on(inheritedMinimum), needs("AllTopicConfigs", "AllPartitions"), notes},
 	{"the values of a broker's configs", on(brokerOutage), needs("LiveBrokers", "Self", "AllTopicConfigs", "AllPartitions"), fails},
 	{"default limits on records", on(inheritedLimits), needs("AllTopicConfigs", "Writes", "PartitionSizes", "Producers"), notes},
+	{"the default size of indexes", on(inheritedIndex), needs("AllTopicConfigs", "AllPartitions", "PartitionSizes"), notes},
+	{"a default on Kafka up to 2.4.0", on(forgottenTopicConfigs), needs(), fails},
 
 	// Replicas, LastReplica, Growth, DownReplicas
 	{"the replicas in sync during a move", on(tooFewReplicas), needs("BrokersOf"), fails},

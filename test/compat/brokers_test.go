@@ -4,6 +4,7 @@ package compat
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -26,6 +27,7 @@ var brokerCases = []testCase{
 	{name: "texts that read as the same list", run: brokerTexts, needs: keyTypes, instead: brokerLists},
 	{name: "shadowed default", run: brokerShadow},
 	{name: "min.insync.replicas of the cluster default", run: brokerReplicas},
+	{name: "default for topics on Kafka up to 2.4", run: brokerForgets},
 	{name: "import", run: brokerImport},
 	{name: "spelling", run: brokerSpelling},
 	{name: "broker that is down", run: brokerDown},
@@ -99,7 +101,7 @@ func brokerAdopts(h *harness) {
 	h.ChangeConfigs(acctest.Broker(2), acctest.Change{"log.flush.interval.ms": "9000"})
 	r, config := h.Resource(brokerType), ofBroker(2, configs{"log.segment.delete.delay.ms": "222222222"})
 	p := h.Plan(r, config)
-	p.Diagnostics.OneWarning(h).Expect(h, "broker 2", "log.flush.interval.ms", "9000")
+	withoutForgetting(p.Diagnostics).OneWarning(h).Expect(h, "broker 2", "log.flush.interval.ms", "9000")
 	h.ApplyPlan(p).NoErrors(h)
 	h.ExpectConfigs(acctest.Broker(2), configs{"log.segment.delete.delay.ms": "222222222"})
 	h.Empty(r, config)
@@ -231,7 +233,7 @@ func (h *harness) leftHidden() values {
 func brokerHidden(h *harness) {
 	config := h.leftHidden()
 	r := h.Resource(brokerType)
-	h.Apply(r, config).None(h)
+	withoutForgetting(h.Apply(r, config)).None(h)
 	h.ExpectConfigs(acctest.Broker(1), configs{"log.segment.delete.delay.ms": "222222222", pluginSecret: acctest.Hidden})
 	h.Empty(r, config)
 }
@@ -257,7 +259,7 @@ func (h *harness) refusesToLose(config values, key, value string) {
 func brokerLeftAlone(h *harness) {
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.flush.interval.ms": "9000"})
 	r, config := h.Resource(brokerType), ofBroker(1, configs{"log.segment.delete.delay.ms": "222222222"}).With("unmanaged_keys", []string{"log.flush.*"})
-	h.Apply(r, config).None(h)
+	withoutForgetting(h.Apply(r, config)).None(h)
 	whole := configs{"log.segment.delete.delay.ms": "222222222", "log.flush.interval.ms": "9000"}
 	h.expectWrite(acctest.Broker(1), acctest.Change{"log.segment.delete.delay.ms": "222222222"}, whole)
 	h.ExpectConfigs(acctest.Broker(1), whole)
@@ -272,7 +274,7 @@ const throttleRate = "leader.replication.throttled.rate"
 func brokerThrottle(h *harness) {
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{throttleRate: "1000000"})
 	r, config := h.Resource(brokerType), ofBroker(1, configs{"log.segment.delete.delay.ms": "222222222"})
-	h.Apply(r, config).None(h)
+	withoutForgetting(h.Apply(r, config)).None(h)
 	r.ExpectState(h, "config", configs{"log.segment.delete.delay.ms": "222222222"})
 	h.Empty(r, config)
 	h.Destroy(r)
@@ -321,6 +323,26 @@ func brokerTexts(h *harness) {
 func brokerLists(h *harness) {
 	if p := h.texts(); p.Action != acctest.NoOp {
 		h.Errorf("The plan is a %s to %v", p.Action, p.After)
+	}
+}
+
+// withoutForgetting leaves out the warning that brokerForgets checks, which each default for topics gets.
+func withoutForgetting(said acctest.Diagnostics) acctest.Diagnostics {
+	return slices.DeleteFunc(said, func(d acctest.Diagnostic) bool { return d.Contains("KAFKA-9254") })
+}
+
+func brokerForgets(h *harness) {
+	h.Provider["fail_on_risks"] = []string{"data_loss"}
+	h.Plan(h.Resource(brokerType), ofDefault(configs{"num.io.threads": "5"})).Diagnostics.None(h)
+	said := h.Plan(h.Resource(brokerType), ofDefault(configs{"message.max.bytes": "2000000"})).Diagnostics
+
+	switch h.platform.options.Version {
+	case "2.2.2":
+		said.One(h).Expect(h, "KAFKA-9254", "Risk: data_loss:broker/default")
+	case "2.4.1":
+		said.OneWarning(h).Expect(h, "KAFKA-9254", "2.4.0 or 2.4.1")
+	default:
+		said.None(h)
 	}
 }
 

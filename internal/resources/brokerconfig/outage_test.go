@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -22,6 +23,7 @@ func TestOutageAndLockoutByBrokerConfigs(t *testing.T) {
 	for key, c := range map[string]struct{ value, risk string }{
 		"log.index.size.max.bytes":               {"10", "outage"},
 		"log.flush.interval.ms":                  {"-1", "outage"},
+		"log.cleaner.io.max.bytes.per.second":    {"50", "outage"},
 		"listener.name.external.max.connections": {"1", "outage"},
 		"max.connections.per.ip.overrides":       {"127.0.0.1:0", "lockout"},
 	} {
@@ -30,6 +32,34 @@ func TestOutageAndLockoutByBrokerConfigs(t *testing.T) {
 
 	h.Plan(h.Resource(typeName), ofDefault(configs{"message.max.bytes": "10"})).Diagnostics.One(t).Expect(t, "Risk: outage:broker/default")
 	h.Destroy(h.Create(typeName, ofBroker(1, configs{"log.flush.interval.ms": "9000", "log.roll.ms": "3600000"}))).None(t)
+}
+
+func TestDefaultIndexBelowThatOfStoredRecords(t *testing.T) {
+	h := newHarness(t)
+	inherits, overrides := h.Cluster.UniqueTopic(t, 1, 1), testbed.UniqueName(t)
+	h.Cluster.CreateTopic(t, overrides, 1, 1, configs{"segment.index.bytes": "10485760"})
+	h.Cluster.Produce(t, inherits, 1, 1<<20)
+	h.Cluster.Produce(t, overrides, 1, 1<<20)
+
+	said := h.Plan(h.Resource(typeName), ofDefault(configs{"log.index.size.max.bytes": "2048"})).Diagnostics
+	said.Expect(t, "log.index.size.max.bytes", "Risk: outage:"+inherits)
+	if strings.Contains(said.String(), overrides) {
+		t.Errorf("%s", said)
+	}
+}
+
+func TestRefreshWarnsOfAValueThatStopsTheStart(t *testing.T) {
+	h := newHarness(t)
+	for _, entity := range []acctest.Entity{acctest.Broker(1), acctest.ClusterDefault} {
+		r := h.Create(typeName, declare(entity, configs{"log.flush.interval.ms": "-1"}))
+		h.WaitFor("the warning", func(context.Context) error {
+			if said := h.Walk().Refresh(r).String(); !strings.Contains(said, "keep brokers from starting") {
+				return fmt.Errorf("the refresh says %q", said)
+			}
+			return nil
+		})
+		h.Destroy(r)
+	}
 }
 
 func TestOutageByAnInheritedValue(t *testing.T) {

@@ -16,6 +16,12 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
+// hasRules reports whether any rule concerns a change. On old brokers, one concerns each default for topics.
+func (r rules) hasRules(change configset.Change) bool {
+	mayForget, _ := r.Run.Kafka.ForgetsTopicConfigs()
+	return mayForget || riskcheck.HasBrokerRules(change)
+}
+
 // checkRisks reports the risks of the change. err is why the configs of the brokers could not be read.
 func (r rules) checkRisks(ctx context.Context, planned configs.Planned, brokers described, err error) diag.Diagnostics {
 	change := &riskcheck.BrokerConfigs{Configs: planned.Risks(ctx), Err: err}

@@ -16,7 +16,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -41,7 +40,7 @@ func (r rules) Unmanaged(ctx context.Context, entity kafkaapi.Entity) (configset
 // a broker will not use a value. It also reports the risks of the change.
 func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagnostics {
 	onlyRisks := planned.Destroys || planned.Incomplete
-	if onlyRisks && (!r.Run.ChecksRisks() || !riskcheck.HasBrokerRules(planned.Change)) {
+	if onlyRisks && (!r.Run.ChecksRisks() || !r.hasRules(planned.Change)) {
 		return nil
 	}
 

@@ -29,15 +29,16 @@ func isStale(c kafkaapi.Config) bool {
 	return !strings.Contains(top.Value, "${") && !configset.Equal(configset.Type(c.Type), top.Value, c.Value)
 }
 
-// Describe reads the configs with one request, and warns if the broker that responds stores one value and uses another.
+// Describe reads the configs with one request, and warns if the broker that responds stores one value and uses another,
+// or cannot start with one.
 func (r rules) Describe(ctx context.Context, entity kafkaapi.Entity, hidden []string) (kafkaapi.EntityConfigs, diag.Diagnostics) {
 	if entity == kafkaapi.ClusterDefault() {
 		defaults, broker := r.Run.Kafka.DescribeClusterDefault(ctx)
-		return defaults, warnStale(entity, broker, hidden)
+		return defaults, append(warnStale(entity, broker, hidden), configs.WarnStoredObstacles(entity, broker, hidden)...)
 	}
 
 	broker, _ := r.Defaults.Describe(ctx, entity, hidden)
-	return broker, warnStale(entity, broker, hidden)
+	return broker, append(warnStale(entity, broker, hidden), configs.WarnStoredObstacles(entity, broker, hidden)...)
 }
 
 // warnStale warns about the dynamic configs that a broker does not use. It shows only values of the entity, because

@@ -54,6 +54,24 @@ func TestOutageOfNewAndExistingTopics(t *testing.T) {
 	}
 }
 
+func TestIndexBelowThatOfStoredRecords(t *testing.T) {
+	b := newBench(t)
+	config := values{"name": b.topic, "partitions": 1, "replication_factor": 1, "config": values{}}
+	r := b.Create(kafkaTopic, config)
+	b.Provider["fail_on_risks"] = []string{"outage"}
+	withIndex := func(size string) acctest.Diagnostics {
+		return b.Plan(r, config.With("config", values{"segment.index.bytes": size})).Diagnostics
+	}
+
+	withIndex("2048").OneWarning(t).Expect(t, "can grow", "3145728 or more")
+	b.Cluster.Produce(t, b.topic, 1, 1<<20)
+	withIndex("2048").One(t).Expect(t, "segment.index.bytes", "next start", "Risk: outage:"+b.topic)
+	withIndex("5242880").None(t)
+
+	b.ChangeConfigs(acctest.Topic(b.topic), acctest.Change{"segment.index.bytes": "10"})
+	b.Walk().Refresh(r).OneWarning(t).Expect(t, "keep brokers from starting", "segment.index.bytes = 10 B")
+}
+
 func TestOutageOfProducers(t *testing.T) {
 	b := newBench(t)
 	config := values{"name": b.topic, "partitions": 1, "replication_factor": 1}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+func topicIndex(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Finding {
+	if !c.edit().ChangesIndex() {
+		return nil
+	}
+	return c.withTopic(ctx, f, func(topic describedTopic) []risk.Finding {
+		if !topic.inheritance.LowersIndex() {
+			return nil
+		}
+
+		sizes, err := f.PartitionSizes(ctx)
+		findings := topic.inheritance.SmallerIndex(sizedPartitions(topic.partitions, sizes[c.Entity.Name]))
+		if err != nil {
+			findings = append(findings, risk.IndexNotRead(c.Entity.Name, c.Entity.String(), notRead(err)))
+		}
+		return findings
+	}, risk.IndexNotRead)
+}
+
+func inheritedIndex(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Finding {
+	if c.Err != nil || !c.edit().ChangesIndex() {
+		return nil // brokerOutage reports the error
+	}
+	if !c.inheritance.LowersIndex() && len(c.topicsWith(risk.Edit.ChangesIndex)) == 0 {
+		return nil
+	}
+
+	topics, reason := f.AllTopicConfigs(ctx) // the reason includes that of the sizes
+	sizes, _ := f.PartitionSizes(ctx)
+	findings := c.forEach(topics, func(topic risk.Inheritance) []risk.Finding {
+		return topic.SmallerIndex(sizedPartitions(f.AllPartitions(ctx)[topic.Topic], sizes[topic.Topic]))
+	})
+	if reason != "" {
+		findings = append(findings, risk.IndexNotRead(c.object(), "all topics", reason))
+	}
+	return findings
+}
+
+// sizedPartitions returns the partitions that have a size. They have no replicas if the topic could not be described.
+func sizedPartitions(topic kafkaapi.TopicDescription, sizes map[int32]int64) []risk.Partition {
+	replicas := map[int32][]int32{}
+	for _, p := range topic.Partitions {
+		replicas[p.Partition] = p.Replicas
+	}
+
+	var partitions []risk.Partition
+	for _, id := range slices.Sorted(maps.Keys(sizes)) {
+		partitions = append(partitions, risk.Partition{ID: id, Replicas: replicas[id], Bytes: sizes[id]})
+	}
+	return partitions
+}
