@@ -206,6 +206,13 @@ COMPAT ?= 1
 test-compat: have-jvm ## Configs and replica moves on Kafka 2.2 to 4.4, KRaft and ZooKeeper, plans on 3.0, and a table of the outcomes
 	@cd test/compat && COMPAT='$(COMPAT)' go test -vet=off -count=1 -timeout 60m -run '^TestCompat$$'
 
+# 1 for the default version of Kafka, or another one: make test-configs CONFIGS=3.9.2.
+CONFIGS ?= 1
+
+.PHONY: test-configs
+test-configs: have-jvm ## Try mistyped values of all configs on real brokers, and compare the harm with the plan (CONFIGS)
+	@cd test/configs && CONFIGS='$(CONFIGS)' go test -vet=off -count=1 -timeout 90m -exec ../../tools/with-small-volume.sh -v
+
 # The seed of a failed run is in its name: make test-faults RUNS=1 CLI_RUNS=0 SEED=42.
 RUNS     ?= 500
 CLI_RUNS ?= 25

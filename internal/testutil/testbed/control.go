@@ -56,6 +56,15 @@ func (c *Cluster) restart(ctx context.Context, id int, arguments ...string) erro
 	return c.WaitBrokers(ctx)
 }
 
+// Launch starts a stopped broker and does not wait for it, because the caller expects that it may not start.
+func (c *Cluster) Launch(id int) error {
+	n, err := c.node(id)
+	if err != nil {
+		return err
+	}
+	return n.start(c.run)
+}
+
 // Upgrade restarts all brokers, one after the other, with another version of Kafka and the same data.
 func (c *Cluster) Upgrade(ctx context.Context, version string) (err error) {
 	if c.run.pod != nil {

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package configs_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
+)
+
+// search gives each value a final result. A restart takes far more time than a probe, so only values with which a
+// running broker works get one, in larger batches.
+func search(ctx context.Context, subjects []*subject, values []value, found *results) error {
+	for _, v := range found.at(untried, values) {
+		outcome, err := subjects[0].validate(ctx, v)
+		if err == nil {
+			err = found.record(result{Stage: outcome}, v)
+		}
+		if err != nil {
+			return err
+		}
+	}
+
+	running := &pass{found: found, batchSize: 16, passed: runs, waiting: found.at(accepted, values)}
+	running.end(found.at(harmful, values)) // those of an earlier run
+	if err := running.run(ctx, subjects); err != nil {
+		return err
+	}
+	restarted := &pass{found: found, batchSize: 100, passed: harmless, waiting: found.at(runs, values)}
+	return restarted.run(ctx, subjects)
+}
+
+// pass tries each of its values once, in batches.
+type pass struct {
+	found     *results
+	batchSize int
+	// passed is the next stage of a value that does no harm. harmless needs a restart.
+	passed stage
+
+	mu      sync.Mutex
+	waiting []value
+	// busy has the configs of the batches in progress. Their other values wait, so that a config is bisected only once.
+	busy []string
+	// guilty has the configs with a harmful value. Without a restart, their other values are tried alone.
+	guilty []string
+}
+
+func (p *pass) run(ctx context.Context, subjects []*subject) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for _, s := range subjects {
+		group.Go(func() error {
+			return poll.Until(ctx, time.Millisecond, time.Second, func() (bool, error) { return p.work(ctx, s) })
+		})
+	}
+	return group.Wait()
+}
+
+// work tries batches as long as there are any. It returns false if values wait for the batch of another subject.
+func (p *pass) work(ctx context.Context, s *subject) (done bool, _ error) {
+	for {
+		batch, waiting := p.next()
+		if len(batch) == 0 {
+			return waiting == 0, nil
+		}
+		if _, err := p.try(ctx, s, batch); err != nil {
+			return false, err
+		}
+		p.end(batch)
+	}
+}
+
+func (p *pass) end(batch []value) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, v := range batch {
+		p.busy = slices.DeleteFunc(p.busy, func(config string) bool { return config == v.config() })
+		if p.found.of(v).Stage == harmful {
+			p.guilty = append(p.guilty, v.config())
+		}
+	}
+}
+
+// next returns a batch with one value of each config, all for brokers or all for topics.
+func (p *pass) next() (batch []value, waiting int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	isGuilty := func(v value) bool { return slices.Contains(p.guilty, v.config()) }
+	if i := slices.IndexFunc(p.waiting, isGuilty); i >= 0 && p.passed == runs {
+		batch = []value{p.waiting[i]}
+		p.waiting = slices.Delete(p.waiting, i, i+1)
+		return batch, len(p.waiting)
+	}
+
+	p.waiting = slices.DeleteFunc(p.waiting, func(v value) bool {
+		if len(batch) == p.batchSize || slices.Contains(p.busy, v.config()) || len(batch) > 0 && v.ofTopic != batch[0].ofTopic {
+			return false
+		}
+		batch, p.busy = append(batch, v), append(p.busy, v.config())
+		return true
+	})
+	return batch, len(p.waiting)
+}
+
+// try records the results of a batch, and reports whether one of its values is harmful.
+func (p *pass) try(ctx context.Context, s *subject, batch []value) (bool, error) {
+	harm, err := s.try(ctx, batch, p.passed == harmless)
+
+	switch {
+	case err != nil:
+		return false, err
+	case harm == "":
+		return false, p.found.record(result{Stage: p.passed}, batch...)
+	case len(batch) == 1:
+		return true, p.found.record(result{Stage: harmful, Harm: harm}, batch...)
+	default:
+		return p.bisect(ctx, s, batch, harm)
+	}
+}
+
+// bisect finds the harmful values of a batch that did harm. A value counts as harmful only if it is so alone.
+func (p *pass) bisect(ctx context.Context, s *subject, batch []value, harm string) (bool, error) {
+	first, second := split(batch, harm)
+	inFirst, err := p.try(ctx, s, first)
+	if err != nil {
+		return false, err
+	}
+
+	if !inFirst && len(second) > 1 { // a trial of all others would only show the same harm
+		return p.bisect(ctx, s, second, harm)
+	}
+	inSecond, err := p.try(ctx, s, second)
+	return inFirst || inSecond, err
+}
+
+// split divides a batch. The first part has the configs with the most words that occur in the harm, or else one half.
+func split(batch []value, harm string) (first, second []value) {
+	harm = strings.ToLower(harm)
+	matches := func(v value) (count int) {
+		for word := range strings.SplitSeq(v.key, ".") {
+			if len(word) > 3 && strings.Contains(harm, word) {
+				count++
+			}
+		}
+		return count
+	}
+
+	most := matches(slices.MaxFunc(batch, func(a, b value) int { return matches(a) - matches(b) }))
+	for _, v := range batch {
+		if matches(v) == most {
+			first = append(first, v)
+		} else {
+			second = append(second, v)
+		}
+	}
+
+	if len(second) == 0 {
+		return batch[:len(batch)/2], batch[len(batch)/2:]
+	}
+	return first, second
+}
