@@ -33,6 +33,8 @@ type review struct {
 	unwell     []int32
 	formerFill map[*volume]int64
 	sizes      map[*partition]int64
+	// isOverfilled: producers have written more than a volume holds. That would have stopped a real broker.
+	isOverfilled bool
 	// resumes: an earlier apply has left reassignments in progress.
 	resumes bool
 	// copied is the size of the new replicas when the apply began. Nobody can limit what producers add to them.
@@ -84,6 +86,7 @@ func (c *cluster) beginBalance(a *apply) {
 		}
 		for _, v := range b.volumes() {
 			a.formerFill[v] = v.used()
+			a.isOverfilled = a.isOverfilled || v.free < 0
 		}
 	}
 	for _, p := range c.partitions {
@@ -173,6 +176,10 @@ func (c *cluster) checkWhileNotWell(p *partition, to []int32, text string) {
 	c.counts["moves while a broker is not well"]++
 
 	removing := placement.Added(to, p.replicas)
+	if len(placement.Added(a.toEmpty, removing)) < len(removing) {
+		removing = placement.Added(a.cordoned, removing) // Kafka would reject the new list with a cordoned broker
+	}
+
 	isDemoted := func(id int32) bool { return slices.Contains(a.demoted, id) }
 	restoresOrder := p.cancelled != nil
 	if slices.ContainsFunc(removing, a.stays) || len(removing) == 0 && !slices.ContainsFunc(to, isDemoted) && !restoresOrder {
@@ -196,6 +203,7 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 	switch {
 	case time.Since(a.began) >= applyTimeout:
 		c.violate("an apply ends", failure)
+	case a.isOverfilled:
 	case a.isUnchanged && strings.Contains(failure, "space"):
 		c.violate("a plan that passes does not fail for space", failure)
 	case a.isUnchanged && len(a.unwell) == 0 && len(said.Errors()) > 0:
