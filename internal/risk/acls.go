@@ -121,7 +121,8 @@ func (f ACLFacts) guardedLoss(g guarded, acl ACL, lost []string, does, remedy st
 	case acl.Permission == deny && acl.Operation == "Delete":
 		// Teams add this Deny on purpose, and Terraform can take it back.
 		return []Finding{Note("ACL stops Terraform from deleting topics",
-			change+". An apply of that principal fails if it deletes or replaces such a topic. Remove the Deny before such a change.")}
+			change+". An apply of that principal fails if it deletes or replaces such a topic. "+
+				"Remove the Deny before such a change.")}
 	case g.principal == "" && g.isOwn:
 		return []Finding{NotChecked(Lockout, object, "whether Terraform loses its own access",
 			"its login does not show its principal. "+change+".")}
@@ -275,5 +276,7 @@ func OutagesNotRead(change ACLChange, reason string) []Finding {
 	if change.Removed.Permission != allow && change.Added.Permission != deny || acl.ResourceType == "Cluster" {
 		return nil
 	}
-	return []Finding{NotChecked(Outage, "acl/"+acl.scope().object(), "whether a change of ACLs stops applications", reason).Quietly()}
+
+	object := "acl/" + acl.scope().object()
+	return []Finding{NotChecked(Outage, object, "whether a change of ACLs stops applications", reason).Quietly()}
 }

@@ -127,8 +127,8 @@ func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 	if len(findings) > 0 || len(notes) == 0 || !changes.isFirstNote(t) {
 		return findings
 	}
-	notes[0].Detail += fmt.Sprintf(" Check that no running client of %s needs this access, or another one that the plan takes from it.",
-		describePrincipal(t.Principal))
+	notes[0].Detail += fmt.Sprintf(" Check that no running client of %s needs this access, "+
+		"or another one that the plan takes from it.", describePrincipal(t.Principal))
 	return notes[:1]
 }
 
@@ -197,9 +197,14 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 		object = "acl/all-topics"
 	}
 
+	// A message names only the first causes, and Terraform shows it at the resource of the changed ACL.
+	if i := slices.Index(got.causes, changed); i > 0 {
+		got.causes[0], got.causes[i] = changed, got.causes[0]
+	}
+
 	switch plan := describeCauses(got.causes, changes); {
 	case !got.isTotal():
-		return doubt(use, plan, describeKeeper(got.keeper, changed)), true
+		return doubt(use, describeCauses([]ACL{changed}, changes), describeKeeper(got.keeper, changed)), true
 	case use.IsDoubtful || use.Topic == "":
 		return doubt(use, plan, got.describeLoss("has this access")), true
 	case isUnknown:

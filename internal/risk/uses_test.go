@@ -303,7 +303,8 @@ func TestMessagesNameAdministratorsAndPromiseNoAccess(t *testing.T) {
 	if note := found[0].Detail; !strings.Contains(note, `"User:b" has this access now`) || strings.Contains(note, "keeps") {
 		t.Errorf("The note: %s", note)
 	}
-	if harm := found[1].Detail; !strings.Contains(harm, `"User:mirror", "User:ui"`) {
+	harm := found[1].Detail
+	if !strings.Contains(harm, `"User:mirror", "User:ui"`) || !strings.Contains(harm, `This plan deletes the ACL that allows "User:b"`) {
 		t.Errorf("The outage: %s", harm)
 	}
 }

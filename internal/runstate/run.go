@@ -120,5 +120,6 @@ func (r *Run) WarnReadOnly(first fmt.Stringer, permission, more string) diag.Dia
 
 // NotValidatedWarning returns the warning that brokers did not check a change, and maybe later ones.
 func NotValidatedWarning(first fmt.Stringer, reason string) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("Kafka did not validate this plan", strings.TrimSpace(fmt.Sprintf("First seen at %s: %s", first, reason)))
+	detail := fmt.Sprintf("First seen at %s: %s", first, strings.TrimSpace(reason))
+	return diag.NewWarningDiagnostic("Kafka did not validate this plan", detail)
 }
