@@ -161,6 +161,7 @@ func TestAssignmentDescribeOnly(t *testing.T) {
 	other := h.Cluster.UniqueTopic(t, 1, 1)
 	s := h.applied(topicAssignment, withReplicas(other, on(1)))
 	h.grant(onTopic("DESCRIBE", topic), onTopic("DESCRIBE", other), "DESCRIBE on Cluster")
+	h.appliedForNow(allowing(h.user, "Describe", "Group", "*")) // the hidden group of another test would add a note
 	h.Empty(r, withReplicas(topic, on(1)))
 	imported := h.Resource(topicAssignment)
 	h.Walk().Import(imported, topic).None(t)
