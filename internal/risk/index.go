@@ -20,7 +20,9 @@ const (
 )
 
 // ChangesIndex reports whether the edit changes the size of indexes. The floor indexSize reports an unknown one.
-func (e Edit) ChangesIndex() bool { return e.Changes(segmentIndexBytes) && e.Set[segmentIndexBytes] != Unknown }
+func (e Edit) ChangesIndex() bool {
+	return e.Changes(segmentIndexBytes) && e.Set[segmentIndexBytes] != Unknown
+}
 
 // LowersIndex reports whether the planned edit may lower the size of the topic's indexes, alone or with earlier edits.
 func (c Inheritance) LowersIndex() bool {

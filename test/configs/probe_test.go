@@ -18,7 +18,7 @@ import (
 var (
 	// fullBatch has nearly the 16 KiB of a busy producer.
 	fullBatch = records(0, 15, 1000)
-	manyKeys = batchesOfManyKeys()
+	manyKeys  = batchesOfManyKeys()
 )
 
 // batchesOfManyKeys begins with the same keys twice, so compaction removes the first batch.

@@ -16,6 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
 // connect returns a client for one address. The sweep sends single requests, because a producer or a consumer would
@@ -80,11 +82,27 @@ func alteration(of entity, configs map[string]*string) *kmsg.IncrementalAlterCon
 }
 
 func alter(ctx context.Context, client *kgo.Client, request *kmsg.IncrementalAlterConfigsRequest) error {
-	response, err := request.RequestWith(ctx, direct{client})
-	if err != nil {
-		return err
-	}
-	return errorOf(response.Resources[0].ErrorCode, response.Resources[0].ErrorMessage)
+	return atController(ctx, func() error {
+		response, err := request.RequestWith(ctx, direct{client})
+		if err != nil {
+			return err
+		}
+		return errorOf(response.Resources[0].ErrorCode, response.Resources[0].ErrorMessage)
+	})
+}
+
+// atController repeats a write while the controller elects itself again, which happens on a busy machine.
+func atController(ctx context.Context, write func() error) error {
+	ctx, cancel := context.WithTimeout(ctx, coldPatience)
+	defer cancel()
+
+	return poll.Until(ctx, 100*time.Millisecond, time.Second, func() (bool, error) {
+		err := write()
+		if errors.Is(err, kerr.NotController) || errors.Is(err, kerr.RequestTimedOut) {
+			return false, nil
+		}
+		return true, err
+	})
 }
 
 func createTopic(ctx context.Context, client *kgo.Client, name string, configs map[string]*string, replicas ...[]int32) error {
@@ -99,11 +117,13 @@ func createTopic(ctx context.Context, client *kgo.Client, name string, configs m
 	request := kmsg.NewPtrCreateTopicsRequest()
 	request.Topics = append(request.Topics, topic)
 
-	response, err := request.RequestWith(ctx, direct{client})
-	if err != nil {
-		return err
-	}
-	return errorOf(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage)
+	return atController(ctx, func() error {
+		response, err := request.RequestWith(ctx, direct{client})
+		if err != nil || response.Topics[0].ErrorCode == kerr.TopicAlreadyExists.Code { // by the former attempt
+			return err
+		}
+		return errorOf(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage)
+	})
 }
 
 // deleteTopics ignores topics that do not exist.

@@ -4,6 +4,7 @@ package configs_test
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -91,8 +92,7 @@ func (p *pass) next() (batch []value, waiting int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	isGuilty := func(v value) bool { return slices.Contains(p.guilty, v.config()) }
-	if i := slices.IndexFunc(p.waiting, isGuilty); i >= 0 && p.passed == runs {
+	if i := slices.IndexFunc(p.waiting, p.isGuilty); i >= 0 && p.passed == runs {
 		batch = []value{p.waiting[i]}
 		p.waiting = slices.Delete(p.waiting, i, i+1)
 		return batch, len(p.waiting)
@@ -126,7 +126,7 @@ func (p *pass) try(ctx context.Context, s *subject, batch []value) (bool, error)
 
 // bisect finds the harmful values of a batch that did harm. A value counts as harmful only if it is so alone.
 func (p *pass) bisect(ctx context.Context, s *subject, batch []value, harm string) (bool, error) {
-	first, second := split(batch, harm)
+	first, second := p.split(batch, harm)
 	inFirst, err := p.try(ctx, s, first)
 	if err != nil {
 		return false, err
@@ -139,29 +139,42 @@ func (p *pass) bisect(ctx context.Context, s *subject, batch []value, harm strin
 	return inFirst || inSecond, err
 }
 
-// split divides a batch. The first part has the configs with the most words that occur in the harm, or else one half.
-func split(batch []value, harm string) (first, second []value) {
-	harm = strings.ToLower(harm)
-	matches := func(v value) (count int) {
-		for word := range strings.SplitSeq(v.key, ".") {
-			if len(word) > 3 && strings.Contains(harm, word) {
-				count++
-			}
+// split divides a batch. The first part has the configs that are guilty already, or else those that the harm points to,
+// or else one half.
+func (p *pass) split(batch []value, harm string) (first, second []value) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	for _, isSuspect := range []func(value) bool{p.isGuilty, namedIn(harm, batch)} {
+		second = slices.DeleteFunc(slices.Clone(batch), isSuspect)
+		first = slices.DeleteFunc(slices.Clone(batch), func(v value) bool { return !isSuspect(v) })
+		if len(first) > 0 && len(second) > 0 {
+			return first, second
 		}
-		return count
+	}
+	return batch[:len(batch)/2], batch[len(batch)/2:]
+}
+
+// isGuilty needs the mutex.
+func (p *pass) isGuilty(v value) bool { return slices.Contains(p.guilty, v.config()) }
+
+// word matches a word in a sentence, in a config or in the name of a class.
+var word = regexp.MustCompile(`[A-Za-z][a-z]{3,}`)
+
+// namedIn returns a function that reports whether the harm has a word of a config which few others of the batch have.
+func namedIn(harm string, batch []value) func(value) bool {
+	words := func(text string) []string {
+		return strings.Fields(strings.ToLower(strings.Join(word.FindAllString(text, -1), " ")))
 	}
 
-	most := matches(slices.MaxFunc(batch, func(a, b value) int { return matches(a) - matches(b) }))
+	configsWith := map[string]int{}
 	for _, v := range batch {
-		if matches(v) == most {
-			first = append(first, v)
-		} else {
-			second = append(second, v)
+		for _, w := range words(v.key) {
+			configsWith[w]++
 		}
 	}
 
-	if len(second) == 0 {
-		return batch[:len(batch)/2], batch[len(batch)/2:]
+	return func(v value) bool {
+		return slices.ContainsFunc(words(v.key), func(w string) bool { return configsWith[w] <= 3 && slices.Contains(words(harm), w) })
 	}
-	return first, second
 }
