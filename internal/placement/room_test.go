@@ -3,6 +3,7 @@
 package placement_test
 
 import (
+	"fmt"
 	"maps"
 	"math"
 	"math/rand/v2"
@@ -105,17 +106,24 @@ func TestRebalanceClusterKeepsItsPromisesWithTheOptionsOfTheResource(t *testing.
 }
 
 func TestABudgetThatIsEnoughChangesNothing(t *testing.T) {
-	forSeeds(t, 300, func(t *testing.T, random *rand.Rand) {
-		s := resourceScene(random)
+	check := func(t *testing.T, s scene) {
+		t.Helper()
 		s.options.MaxBytes = math.MaxInt64
-		if random.IntN(2) == 0 { // little work, and partitions that are larger than all of it
-			s = s.applied(t).resized(random, 0.3)
-		}
-
 		unlimited := s.applied(t)
 		if _, s.options.MaxBytes = s.copiedFor(unlimited); !s.applied(t).equal(unlimited) {
 			t.Fatalf("a budget of %d bytes changes the result", s.options.MaxBytes)
 		}
+	}
+
+	forSeeds(t, 100, func(t *testing.T, random *rand.Rand) { check(t, resourceScene(random)) })
+
+	// There is little work, and most partitions are larger than all of it.
+	forSeeds(t, 300, func(t *testing.T, random *rand.Rand) {
+		s := on("aaaa", topics{})
+		for i := range 12 {
+			s.topics[fmt.Sprint("t", i)] = repeated(1, 1+random.Int64N(100), ids(1+random.Int32N(4)))
+		}
+		check(t, s.applied(t).resized(random, 0.3))
 	})
 }
 
