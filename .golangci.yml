@@ -296,10 +296,14 @@ linters:
         export:
           files: ["**/internal/export/**", "!$test"]
           list-mode: lax
-          allow: [github.com/kafka-layout/terraform-provider-kafka/internal/provider$]
+          allow:
+            - github.com/kafka-layout/terraform-provider-kafka/internal/provider$
+            - github.com/kafka-layout/terraform-provider-kafka/internal/configset
+            - github.com/kafka-layout/terraform-provider-kafka/internal/display
+            - github.com/kafka-layout/terraform-provider-kafka/internal/inputfile
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
-              desc: the export uses the provider's server and nothing below it
+              desc: the export reaches Kafka only through the provider's server
 
         # The overview of a cluster serves resources, actions and the status command.
         overview:

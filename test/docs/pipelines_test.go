@@ -50,9 +50,11 @@ func TestAccAtlantisPlansItsWorkspace(t *testing.T) {
 	w := cli.New(t)
 	w.Write("main.tf", "output \"planned\" {\n  value = \"workspace ${terraform.workspace}\"\n}\n")
 	w.Write("summary.sh", `shift; "$@"`) // Other tests run the real script, which needs jq.
-	defer func() { _ = os.RemoveAll(w.Path("terraform.tfstate.d")) }() // The search for secrets expects files.
 	w.Setenv("ATLANTIS_TERRAFORM_VERSION", "")
 	w.Setenv("PLANFILE", w.Path("planned.tfplan"))
+
+	// The search for secrets expects only files with such a name.
+	defer func() { _ = os.RemoveAll(w.Path("terraform.tfstate.d")) }()
 
 	steps := regexp.MustCompile(`(?m)^ +- run: (.+)$`).FindAllStringSubmatch(readPage(t, "examples/ci/atlantis-repos.yaml"), -1)
 	for _, workspace := range []string{"staging", "default"} {
