@@ -188,9 +188,6 @@ type Cost struct {
 	// Replicas is the number of replicas to copy, and Bytes their size. New partitions are empty.
 	Replicas int
 	Bytes    int64
-	// UnknownSizes is the number of partitions that are copied and whose size is unknown. Bytes
-	// does not include them.
-	UnknownSizes int
 	// Leaders is the number of existing partitions whose preferred leader changes.
 	Leaders int
 	// Brokers are all brokers of both assignments, by id.
@@ -206,17 +203,15 @@ type PartitionChange struct {
 // BrokerCost is the part of one broker in a change.
 type BrokerCost struct {
 	ID int32
-	// In and Out are the bytes that the broker receives and sends.
-	In, Out                       int64
-	ReplicasIn, ReplicasOut       int
+	// ReplicasIn is the number of replicas that are copied to the broker.
+	ReplicasIn                    int
 	ReplicasBefore, ReplicasAfter int
 	// Leaders are counted as preferred leaders.
 	LeadersBefore, LeadersAfter int
 }
 
 // CostOf returns the cost of changing one assignment into another. sizes are the bytes of one
-// replica of each partition. A size that is negative or missing is unknown. CostOf assumes that the
-// preferred leader sends all copies.
+// replica of each partition. A size that is negative or missing adds no bytes.
 func CostOf(before, after Assignment, sizes []int64) Cost {
 	var total Cost
 	brokers := map[int32]*BrokerCost{}
@@ -253,16 +248,11 @@ func CostOf(before, after Assignment, sizes []int64) Cost {
 		added, size := Added(was, will), int64(0)
 		if p < len(sizes) && sizes[p] >= 0 {
 			size = sizes[p]
-		} else if len(added) > 0 {
-			total.UnknownSizes++
 		}
 		for _, id := range added {
 			total.Replicas++
 			total.Bytes += size
-			broker(was[0]).ReplicasOut++
-			broker(was[0]).Out += size
 			broker(id).ReplicasIn++
-			broker(id).In += size
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(brokers)) {

@@ -118,12 +118,12 @@ func TestCostOf(t *testing.T) {
 		},
 		Replicas: 3, Bytes: 2010, Leaders: 2,
 		Brokers: []BrokerCost{
-			{ID: 1, Out: 10, ReplicasOut: 1, ReplicasBefore: 3, ReplicasAfter: 3, LeadersBefore: 2, LeadersAfter: 2},
-			{ID: 2, In: 1010, ReplicasIn: 2, ReplicasBefore: 2, ReplicasAfter: 4, LeadersBefore: 1, LeadersAfter: 1},
-			{ID: 3, Out: 2000, ReplicasOut: 2, ReplicasBefore: 2, ReplicasAfter: 1, LeadersBefore: 1, LeadersAfter: 1},
+			{ID: 1, ReplicasBefore: 3, ReplicasAfter: 3, LeadersBefore: 2, LeadersAfter: 2},
+			{ID: 2, ReplicasIn: 2, ReplicasBefore: 2, ReplicasAfter: 4, LeadersBefore: 1, LeadersAfter: 1},
+			{ID: 3, ReplicasBefore: 2, ReplicasAfter: 1, LeadersBefore: 1, LeadersAfter: 1},
 			{ID: 4, ReplicasBefore: 2, ReplicasAfter: 1, LeadersBefore: 1, LeadersAfter: 1},
 			{ID: 5, ReplicasBefore: 1, ReplicasAfter: 2},
-			{ID: 6, In: 1000, ReplicasIn: 1, ReplicasAfter: 2, LeadersAfter: 1},
+			{ID: 6, ReplicasIn: 1, ReplicasAfter: 2, LeadersAfter: 1},
 		},
 	}
 	if !reflect.DeepEqual(got, want) {
@@ -131,10 +131,10 @@ func TestCostOf(t *testing.T) {
 	}
 }
 
-func TestCostCountsUnknownSizesOfCopiedPartitions(t *testing.T) {
+func TestUnknownSizesAddNoBytes(t *testing.T) {
 	got := CostOf(Assignment{{1}, {1}, {1}, {1, 2}}, Assignment{{1, 2}, {2}, {1, 3}, {1}}, []int64{5, -1})
-	if got.Replicas != 3 || got.Bytes != 5 || got.UnknownSizes != 2 {
-		t.Errorf("%d replicas, %d bytes, %d unknown, want 3, 5, 2", got.Replicas, got.Bytes, got.UnknownSizes)
+	if got.Replicas != 3 || got.Bytes != 5 {
+		t.Errorf("%d replicas and %d bytes, want 3 and 5", got.Replicas, got.Bytes)
 	}
 }
 
