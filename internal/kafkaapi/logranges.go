@@ -5,6 +5,7 @@ package kafkaapi
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/IBM/sarama"
 )
@@ -12,9 +13,15 @@ import (
 // LogRange has the offset of the first record of a partition, and the offset after the last one that consumers can read.
 type LogRange struct{ Start, End int64 }
 
+// logRangesTimeout limits the wait for a leader that hangs.
+const logRangesTimeout = 2 * time.Second
+
 // LogRanges returns the offsets of all partitions of the topics, by the replica of their leader (ListOffsets 2). It
 // leaves out those that it cannot read, and does not ask again if a leader has changed.
 func (c *Client) LogRanges(ctx context.Context, topics []TopicDescription) map[Replica]LogRange {
+	ctx, cancel := context.WithTimeout(ctx, logRangesTimeout)
+	defer cancel()
+
 	var starts map[int32]*leaderCall
 	var asking sync.WaitGroup
 	asking.Go(func() { starts = c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest)) })

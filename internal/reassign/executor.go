@@ -138,6 +138,8 @@ type Executor struct {
 	looping bool
 	// others are the copies of other tools that Expect has named.
 	others []Transfer
+	// freed has the IDs of the brokers that moves have taken a replica off.
+	freed sync.Map
 	// wake ends the pause between two rounds of the loop.
 	wake chan struct{}
 

@@ -24,6 +24,9 @@ type Preview struct {
 	BytesLeft int64
 	// Flows has the brokers that still have to receive or send a replica.
 	Flows map[int32]Flow
+	// Needs has the least disk space that the moves need on each broker that gets a replica: the bytes that it
+	// gains in the end, or its largest new replica.
+	Needs map[int32]int64
 	// FewerRacks is the number of partitions that end up on fewer racks than they are on now.
 	FewerRacks int
 
@@ -48,6 +51,7 @@ func NewPreview(transfers []Transfer, dirs LogDirs, racks Racks) Preview {
 		}
 	}
 
+	p.Needs = needsOf(transfers, dirs)
 	s := newSequence(transfers, dirs)
 	for _, next := range s.stuck {
 		p.Stuck = append(p.Stuck, next.Transfer)
@@ -83,6 +87,33 @@ func (p *Preview) addCopies(t Transfer, dirs LogDirs) {
 			p.Flows[t.Leader] = Flow{In: p.Flows[t.Leader].In, Out: p.Flows[t.Leader].Out + bytes}
 		}
 	}
+}
+
+func needsOf(transfers []Transfer, dirs LogDirs) map[int32]int64 {
+	gains, needs := map[int32]int64{}, map[int32]int64{}
+	for _, t := range transfers {
+		if t.MayNotEnd {
+			continue
+		}
+		for _, id := range t.Removing() {
+			gains[id] -= dirs.sizes[t.on(id)]
+		}
+		for _, id := range t.Adding() {
+			if bytes := dirs.missing(t.on(id), t.Size); bytes > 0 {
+				gains[id], needs[id] = gains[id]+bytes, max(needs[id], bytes)
+			}
+		}
+	}
+
+	for id := range needs {
+		needs[id] = max(needs[id], gains[id])
+	}
+	return needs
+}
+
+// FullSummary returns the summary of the error about a broker on which moves do not fit.
+func FullSummary(broker int32) string {
+	return fmt.Sprintf("Broker %d has too little disk space", broker)
 }
 
 // Racks has the rack of each broker that is known to have one.

@@ -168,8 +168,15 @@ func (l *loop) noteDisks(f facts) {
 // noteEnd notes the replicas that a finished task has removed.
 func (l *loop) noteEnd(t *task, now time.Time) {
 	for _, id := range t.Removing() {
+		l.freed.Store(id, true)
 		if d := l.deletions[id]; d != nil {
 			d.replicas, d.bytes, d.last = append(d.replicas, t.on(id)), d.bytes+max(t.size, 0), now
 		}
 	}
+}
+
+// HasFreed reports whether a move of this executor has taken a replica off a broker.
+func (e *Executor) HasFreed(broker int32) bool {
+	_, has := e.freed.Load(broker)
+	return has
 }

@@ -16,8 +16,6 @@ import (
 type Plan struct {
 	// Topics has the names that kafka_topic resources give up and declare.
 	Topics PlannedTopics
-	// Copies has the bytes that changes of replicas copy.
-	Copies PlannedCopies
 	// Balance is the cluster as the refresh of kafka_cluster_balance has read it, nil without a refresh.
 	Balance atomic.Pointer[overview.Snapshot]
 
@@ -26,7 +24,8 @@ type Plan struct {
 	// BrokerValidation says whether brokers validate changes of their configs.
 	BrokerValidation lazy.Cell[BrokerValidation]
 
-	facts lazy.Cell[*riskcheck.Facts]
+	copies plannedCopies
+	facts  lazy.Cell[*riskcheck.Facts]
 }
 
 // BrokerValidation is the result of a probe with validate_only.

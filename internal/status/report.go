@@ -117,13 +117,8 @@ func (from *reader) read(ctx context.Context) (report, error) {
 	return r, ctx.Err()
 }
 
-// offsetsTimeout limits the wait for a broker that hangs. Without its offsets, the sizes alone give the rates.
-const offsetsTimeout = 2 * time.Second
-
 // measureTraffic adds the write rates of the brokers that respond.
 func (from *reader) measureTraffic(ctx context.Context, s overview.Snapshot, r *report) {
-	ctx, cancel := context.WithTimeout(ctx, offsetsTimeout)
-	defer cancel()
 	from.traffic.Record(s, from.kafka.LogRanges(ctx, s.Topics))
 	r.showsTraffic = true
 

@@ -11,11 +11,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 )
 
-const (
-	fullDiskSummary = "Broker %d has too little disk space"
-	fullDiskRemedy  = "Kafka takes a full directory offline with all its replicas. Free disk space, or choose another broker."
-)
-
 // newPreview returns the cost of the moves that apply starts or waits for.
 func (c comparison) newPreview(isUnchecked bool) reassign.Preview {
 	ceiling := reassign.UpToFull
@@ -44,16 +39,18 @@ func (c comparison) sender(move reassign.Move) int32 {
 	return move.From[0]
 }
 
-// rejectFullDisks reports the moves that the executor would not submit for lack of space.
+// rejectFullDisks reports the moves that the executor would not submit for lack of space. After other moves of the
+// apply, only the executor knows which space is about to become free.
 func (p *operation) rejectFullDisks(c comparison) {
 	for _, shortage := range c.preview.Full {
-		p.reject(checkDiskSpace, placement.WholeTopic, fmt.Sprintf(fullDiskSummary, shortage.Broker),
-			display.Capitalize(shortage.String())+". "+fullDiskRemedy)
+		if !p.run.Executor.HasFreed(shortage.Broker) {
+			p.reject(checkDiskSpace, placement.WholeTopic, reassign.FullSummary(shortage.Broker), display.Capitalize(shortage.String())+
+				". Kafka takes a full directory offline with all its replicas. Free disk space, or choose another broker.")
+		}
 	}
 }
 
-// checkFill warns of volumes that the copies take above the limit, and adds the copies to those of the other topics
-// of the plan. The space that those free does not count, because Terraform may apply them later.
+// checkFill warns of volumes that the copies take above the limit, and adds the copies to the others of the plan.
 func (p *operation) checkFill(c comparison) {
 	if p.skips(checkDiskSpace) || p.run.Command.IsApplying() {
 		return
@@ -63,22 +60,5 @@ func (p *operation) checkFill(c comparison) {
 		p.diags.AddWarning(fmt.Sprintf("Topic %q almost fills a disk", p.Topic),
 			overfill.OverfillText()+" Free disk space, or choose another broker.")
 	}
-
-	for _, id := range c.preview.Brokers() {
-		free, isKnown := c.logDirs.Room(id, reassign.UpToFull)
-		if !isKnown || c.preview.Flows[id].In == 0 {
-			continue
-		}
-
-		bytes, topics := p.run.Plan().Copies.Add(id, p.Topic, c.preview.Flows[id].In)
-		text := fmt.Sprintf("Broker %d has %s of disk space left, and this plan copies at least %s to it, for %s. %s",
-			id, display.Bytes(free), display.Bytes(bytes), display.TopicList(topics), fullDiskRemedy)
-		switch room, _ := c.logDirs.Room(id, reassign.UpToLimit); {
-		case len(topics) < 2:
-		case bytes > free:
-			p.reject(checkDiskSpace, placement.WholeTopic, fmt.Sprintf(fullDiskSummary, id), text)
-		case bytes > room && p.run.Once(fmt.Sprint("copies fill broker ", id)):
-			p.diags.AddWarning(fmt.Sprintf("Copies make broker %d more than %d %% full", id, reassign.FillLimit), text)
-		}
-	}
+	p.diags.Append(p.run.AddCopies(p.Topic, c.preview, c.logDirs)...)
 }

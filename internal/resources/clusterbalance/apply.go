@@ -140,7 +140,13 @@ func (a *applying) move(ctx context.Context, w *work) {
 	results := a.runJobs(ctx, w.jobs())
 	results.addRunning(a.moving)
 	a.rates = results.rates(a.rates, w.rates)
-	a.copied += w.bytesToCopy()
+
+	begun := results.begun()
+	for p := range w.moves {
+		if begun[p.id()] {
+			a.copied += max(p.size, 0) * int64(len(w.copies(p)))
+		}
+	}
 }
 
 // runJobs gives the jobs of all topics to the executor at once, and waits for them. It begins when no other resource

@@ -5,6 +5,7 @@ package clusterbalance
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
@@ -15,14 +16,16 @@ import (
 type reviewed struct {
 	// Bytes are those that the goal in state needs to copy.
 	Bytes int64 `json:"bytes"`
-	// Racks has the rack of each broker that was well.
-	Racks map[int32]string `json:"racks"`
+	// Racks has the rack of each live broker, and Unwell those of them that were not well.
+	Racks  map[int32]string `json:"racks"`
+	Unwell []int32          `json:"unwell,omitempty"`
 }
 
 func newReviewed(c *cluster) *reviewed {
 	r := &reviewed{Racks: map[int32]string{}}
+	r.Unwell = c.brokersWhere(func(b *broker) bool { return b.isLive && b.trouble != "" })
 	for id, b := range c.brokers {
-		if b.trouble == "" {
+		if b.isLive {
 			r.Racks[id] = b.rack
 		}
 	}
@@ -57,8 +60,9 @@ func (b bound) changedBrokers(c *cluster) []int32 {
 		return nil
 	}
 	return c.brokersWhere(func(now *broker) bool {
-		rack, wasWell := b.Racks[now.id]
-		return now.trouble == "" && (!wasWell || rack != now.rack)
+		rack, wasLive := b.Racks[now.id]
+		hasRecovered := now.trouble == "" && slices.Contains(b.Unwell, now.id)
+		return now.isLive && (!wasLive || rack != now.rack || hasRecovered)
 	})
 }
 
@@ -113,5 +117,5 @@ func (b bound) text(g goal, creates, isRefreshed bool) string {
 	default:
 		limit = "This plan has no refresh, so the last one sets the limit: the apply copies " + most + "."
 	}
-	return again + limit + " It starts no copy if a broker joins or comes back before."
+	return again + limit + " It starts no copy if a broker joins or comes back after this plan."
 }

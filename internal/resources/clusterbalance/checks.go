@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
@@ -41,7 +42,9 @@ func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.
 	facts := r.conditionsOf(ctx, w)
 	facts.limit = b.text(g, e.creates, isRefreshed)
 	diags := diag.Diagnostics{w.summary(facts)}
-	diags.Append(w.fullDisks()...)
+	if diags.Append(w.fullDisks()...); !diags.HasError() {
+		diags.Append(r.run.AddCopies(typeName, w.preview, w.dirs)...)
+	}
 	for _, change := range w.risks(ctx) {
 		diags.Append(r.run.CheckRisks(ctx, change)...)
 	}
@@ -141,9 +144,9 @@ func impossible(err error) diag.Diagnostic {
 // fullDisks returns an error for each broker that has no room for the replicas of the brokers to empty.
 func (w *work) fullDisks() (diags diag.Diagnostics) {
 	for _, shortage := range w.preview.Full {
-		diags.AddError(fmt.Sprintf("Broker %d has too little disk space", shortage.Broker), fmt.Sprintf(
-			"%s. Kafka takes a full directory offline with all its replicas. Free disk space or add a broker, "+
-				"or take %s out of brokers_to_empty.", display.Capitalize(shortage.String()), brokerList(w.goal.toEmpty)))
+		diags.AddError(reassign.FullSummary(shortage.Broker), fmt.Sprintf(
+			"%s. Kafka takes a full directory offline with all its replicas. Replicas that have moved in the last minute "+
+				"may still take up space. Free disk space or add a broker, or take %s out of brokers_to_empty.", display.Capitalize(shortage.String()), brokerList(w.goal.toEmpty)))
 	}
 	return diags
 }

@@ -326,9 +326,6 @@ func (c *cluster) volumes() map[int32]int64 {
 
 func haveSameSize(a, b kafkaapi.LogDir) bool { return a.TotalBytes == b.TotalBytes }
 
-// lacksRack reports whether a live broker has no rack although others have one.
-func (c *cluster) lacksRack(b *broker) bool { return b.isLive && b.rack == "" && len(c.racks) > 0 }
-
 // isSettled reports whether a later description shows the same replicas, and whether the brokers have created
 // the logs of new partitions.
 func (c *cluster) isSettled(later []kafkaapi.TopicDescription) bool {

@@ -32,6 +32,12 @@ var holdTexts = map[hold]string{
 		"or lower the replication factor.",
 }
 
+// lacksRack reports whether a live broker has no rack although one that stays in the cluster has.
+func (w *work) lacksRack(b *broker) bool {
+	return b.isLive && b.rack == "" && len(w.racks) > 0 &&
+		slices.ContainsFunc(w.listedBrokers(), func(other placement.Broker) bool { return other.Rack != "" })
+}
+
 // accepting returns the brokers that may get replicas.
 func (w *work) accepting() []int32 {
 	return w.brokersWhere(func(b *broker) bool {

@@ -51,7 +51,8 @@ func (o outcome) problems() (texts []string) {
 		return nil
 	}
 	if _, isStalled := errors.AsType[*reassign.StalledError](o.err); isStalled {
-		add(reassign.StopText(o.err) + " If a broker is gone for good, add it to brokers_to_empty.")
+		add(reassign.StopText(o.err) + " If a broker is down or has a failed disk, repair it and bring it back. " +
+			"If it is gone for good, stop it and add it to brokers_to_empty.")
 	} else if o.err != nil && diagnostics.Interruption(o.err) == "" {
 		add(explain(o.err))
 	}
@@ -92,6 +93,17 @@ func (all outcomes) rates(noted, given throttle.Rates) throttle.Rates {
 		return nil
 	}
 	return left
+}
+
+// begun returns the partitions whose moves were submitted.
+func (all outcomes) begun() map[overview.PartitionID]bool {
+	begun := map[overview.PartitionID]bool{}
+	for _, o := range all {
+		for _, p := range slices.Concat(o.Done, o.InFlight, o.Restored) {
+			begun[overview.PartitionID{Topic: o.job.Topic, Number: p}] = true
+		}
+	}
+	return begun
 }
 
 // addRunning adds the targets of the reassignments that go on in Kafka.

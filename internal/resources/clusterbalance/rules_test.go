@@ -254,3 +254,12 @@ func TestCopyToABrokerThatIsDown(t *testing.T) {
 		t.Errorf("The former replica is down too: %+v", w.cancelJobs())
 	}
 }
+
+func TestOnlyBrokerWithARackCanBeEmptied(t *testing.T) {
+	d := onBrokers(3, 2, []int32{3, 1}, []int32{2, 3})
+	d.racks = map[int32]string{3: "a"}
+
+	if w := d.decide(t, emptying(3)); replicasAfter(w)[2] > 0 || len(w.shortfalls) > 0 {
+		t.Errorf("The replicas are %v; %v", replicasAfter(w), w.shortfalls)
+	}
+}

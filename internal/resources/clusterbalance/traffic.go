@@ -35,8 +35,9 @@ func measureTraffic(ctx context.Context, kafka Kafka, s overview.Snapshot) overv
 	var meter overview.TrafficMeter
 	start := time.Now()
 	_ = poll.Until(ctx, trafficPause, trafficPause, func() (bool, error) { // at the timeout, the readings so far count
-		next := withSizes(ctx, kafka, s)
-		meter.Record(next, kafka.LogRanges(ctx, s.Topics))
+		if next := withSizes(ctx, kafka, s); ctx.Err() == nil {
+			meter.Record(next, kafka.LogRanges(ctx, s.Topics))
+		}
 		return time.Since(start) >= trafficTime, nil
 	})
 	return meter.Traffic()
@@ -47,11 +48,11 @@ func isIdle(ctx context.Context, kafka Kafka, s overview.Snapshot) bool {
 	var meter overview.TrafficMeter
 	meter.Record(s, nil)
 
-	pause := max(time.Until(s.At.Add(idleTime)), time.Millisecond)
-	_ = poll.UntilAfterPause(ctx, pause, pause, func() (bool, error) {
+	select {
+	case <-time.After(time.Until(s.At.Add(idleTime))):
 		meter.Record(withSizes(ctx, kafka, s), nil)
-		return true, nil
-	})
+	case <-ctx.Done():
+	}
 	return meter.IsIdle()
 }
 
