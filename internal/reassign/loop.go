@@ -312,7 +312,7 @@ func (l *loop) prepare(round context.Context, ended map[*activeJob]error) (f fac
 	reading.Wait()
 
 	l.noteDisks(f)
-	for _, t := range first {
+	for _, t := range slices.Concat(first, l.inProgress()) {
 		t.measureSize(f.LogDirs)
 	}
 	return f

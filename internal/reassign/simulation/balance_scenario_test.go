@@ -99,7 +99,7 @@ func (c *cluster) addBroker(d dice) {
 	c.brokers = append(c.brokers, b)
 }
 
-// surprise changes the cluster, as it happens between a plan and its apply.
+// surprise changes the cluster in a way that happens between a plan and its apply.
 func (c *cluster) surprise(d dice) {
 	oneOf(d, c.addBroker, c.loseBroker, c.restartBrokers, c.changeRack, c.addTopic, c.grow, c.moveWithThrottle)(d)
 }

@@ -39,7 +39,7 @@ func (p *process) Resources(context.Context) []func() framework.Resource {
 	return []func() framework.Resource{func() framework.Resource { return clusterbalance.NewOn(p.cluster) }}
 }
 
-// server reports the requests of Terraform to the run, as the server of the real provider does.
+// server reports the requests of Terraform to the run, like the server of the real provider.
 type server struct {
 	tfprotov6.ProviderServer
 	run *runstate.Run

@@ -23,13 +23,10 @@ const maxPlans = 4
 func (w *work) planMoves() (plan placement.ClusterPlan, err error) {
 	w.options.Room = w.rooms()
 	for range maxPlans {
-		if plan, err = placement.PlanCluster(w.plannerTopics(), w.listedBrokers(), w.options); err != nil {
+		if plan, err = w.planOnce(); err != nil {
 			return plan, err
 		}
-		w.moves = w.changesOf(plan)
-		w.dropUnsafeMoves()
-
-		if w.preview = w.newPreview(); !w.lowerRooms() {
+		if !w.lowerRooms() {
 			break
 		}
 	}
@@ -44,7 +41,60 @@ func (w *work) planMoves() (plan placement.ClusterPlan, err error) {
 	for w.dropStuckMoves() {
 		w.preview = w.newPreview()
 	}
+
+	// The lowered limits depend on the directories that Kafka chooses next, so each move changes them, and the way
+	// back can look better afterwards. Copies that bring the bytes closer to the shares cannot go in circles.
+	if len(w.cramped) > 0 && w.onlyEvensOut() && !w.narrowsBytes() {
+		return plan, w.planWithoutRoom()
+	}
 	return plan, nil
+}
+
+// planWithoutRoom sets the moves that need no room. The shortfalls and the rooms stay those of the real disks.
+func (w *work) planWithoutRoom() error {
+	rooms := w.options.Room
+	w.options.Room = map[int32]placement.Room{}
+	for id := range w.brokers {
+		w.options.Room[id] = placement.Room{}
+	}
+
+	_, err := w.planOnce()
+	w.options.Room, w.hasDropped = rooms, true
+	return err
+}
+
+// planOnce sets the planner's moves and their preview.
+func (w *work) planOnce() (placement.ClusterPlan, error) {
+	plan, err := placement.PlanCluster(w.plannerTopics(), w.listedBrokers(), w.options)
+	if err != nil {
+		return plan, err
+	}
+
+	w.moves = w.changesOf(plan)
+	w.dropUnsafeMoves()
+	w.preview = w.newPreview()
+	return plan, nil
+}
+
+// onlyEvensOut reports whether there are copies, and none of them empties a broker or repairs racks.
+func (w *work) onlyEvensOut() bool {
+	for p := range w.moves {
+		if w.copiesByPurpose(p)[evensOut] < len(w.copies(p)) {
+			return false
+		}
+	}
+	return w.preview.Replicas > 0
+}
+
+// narrowsBytes reports whether the moves lower the sum of the squared bytes of the brokers, each divided by its
+// capacity. That sum is lowest when all brokers have their shares.
+func (w *work) narrowsBytes() bool {
+	change, gains := 0.0, w.gains()
+	for _, l := range w.loads() {
+		after, gain := float64(l.after.Bytes), float64(gains[l.id])
+		change += gain * (2*after - gain) / float64(max(w.options.Capacity[l.id], 1))
+	}
+	return change < 0
 }
 
 // rooms returns the bytes that each broker can gain when the reassignments in progress have ended.
