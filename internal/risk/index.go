@@ -17,6 +17,8 @@ const (
 	timeIndexEntry = 12
 	// smallestBatch is the bytes of a batch with one empty record. An index has at most one entry for each batch.
 	smallestBatch = 68
+	// defaultIndexInterval is Kafka's default of indexInterval.
+	defaultIndexInterval = 4096
 )
 
 // ChangesIndex reports whether the edit changes the size of indexes. The floor indexSize reports an unknown one.
@@ -79,14 +81,15 @@ func largestAt(broker int32, partitions []Partition) (largest Partition) {
 // entries do not fit. Until then, an active segment keeps the size and the interval with which it began.
 func (c ConfigChange) outgrownIndex(largest Partition) []Effect {
 	number := func(text string) int64 { n, _ := configset.Integer(text); return n }
-	indexOf := func(bytes int64) int64 {
-		entries := bytes / max(number(c.was(indexInterval)), smallestBatch)
+	indexOf := func(bytes, interval int64) int64 {
+		entries := bytes / max(interval, smallestBatch)
 		return min(entries*timeIndexEntry, number(c.was(segmentIndexBytes)))
 	}
 
-	limit := number(c.will(segmentIndexBytes))
-	stored := indexOf(min(largest.Bytes, number(c.was(segmentBytes))))
-	full := max(stored, indexOf(number(c.will(segmentBytes))))
+	limit, interval := number(c.will(segmentIndexBytes)), number(c.was(indexInterval))
+	active := min(largest.Bytes, number(c.was(segmentBytes)))
+	stored := indexOf(active, interval)
+	full := indexOf(max(active, number(c.will(segmentBytes))), min(interval, defaultIndexInterval))
 	if !c.lowersIndex() || full <= limit {
 		return nil
 	}
@@ -95,6 +98,9 @@ func (c ConfigChange) outgrownIndex(largest Partition) []Effect {
 	if effect.Harmless {
 		effect.Reason = "The index of an active segment keeps its former limit, and can grow beyond the new one. " +
 			"A broker then fails at its next start, unless the segment has rolled."
+		if interval > defaultIndexInterval {
+			effect.Reason += fmt.Sprintf(" The segment also keeps its former %s, which may be %d.", indexInterval, defaultIndexInterval)
+		}
 	} else {
 		effect.Reason = fmt.Sprintf("Partition %d has %s, so its active segment can have an index of %s. A broker with a larger index "+
 			"than the new size works now, but fails at its next start.", largest.ID, display.Bytes(largest.Bytes), display.Bytes(stored))
