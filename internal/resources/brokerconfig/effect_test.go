@@ -105,6 +105,8 @@ func checkMoreNetworkThreads(t *testing.T, h *acctest.Harness) {
 	h.Provider["fail_on_risks"] = []string{"outage"}
 	h.Plan(r, ofBroker(1, configs{versions: "TLSv1.1", "listener.name.tls.num.network.threads": "4"})).Diagnostics.One(t).
 		Expect(t, versions, "new network threads", "Risk: outage:broker/1")
+	unknown := values{versions: "TLSv1.1", "listener.name.tls.num.network.threads": acctest.Unknown}
+	h.Plan(r, values{"broker_id": 1, "config": unknown}).Diagnostics.Expect(t, "new network threads", "Risk: outage:broker/1")
 	h.Plan(r, ofBroker(1, configs{versions: "TLSv1.1", "listener.name.external.num.network.threads": "4"})).Diagnostics.None(t)
 }
 

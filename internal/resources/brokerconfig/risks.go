@@ -65,7 +65,8 @@ func (b plannedBroker) dormantValues() risk.Values {
 		}
 
 		key := configset.ListenerPrefix(listener) + keyNetworkThreads
-		if threads := stepOf(b.inherited(b.was, key), b.inherited(b.will, key)); threads.to > threads.from {
+		count := b.inherited(b.will, key)
+		if threads := stepOf(b.inherited(b.was, key), count); threads.to > threads.from || count == risk.Unknown {
 			running[c.Name] = b.static(c.Name).Value
 		}
 	}

@@ -33,7 +33,9 @@ func (o *operation) inspectIncomplete(ctx context.Context, change configset.Chan
 	}
 	change.Delete = without(change.Delete, unknown)
 
-	if slices.ContainsFunc(risk.Names(), func(name risk.Name) bool { return risk.Concerns(name, change.Keys()) }) {
+	// The rules of a broker also depend on its version, so they decide for themselves whether to read anything.
+	concerns := func(name risk.Name) bool { return risk.Concerns(name, change.Keys()) }
+	if o.Entity.Type == kafkaapi.EntityBroker || slices.ContainsFunc(risk.Names(), concerns) {
 		planned := o.planned(change)
 		planned.Incomplete = true
 		o.diags.Append(o.Rules.Inspect(ctx, planned)...)
