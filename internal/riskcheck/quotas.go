@@ -3,7 +3,9 @@
 package riskcheck
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -105,21 +107,30 @@ func writersOf(ctx context.Context, f *Facts, all allQuotas, e kafkaapi.QuotaEnt
 
 	topics = slices.Compact(slices.Sorted(slices.Values(topics)))
 	writers.Writes = sizedWrites(ctx, f, topics...)
-	writers.Recompressed = f.Recompressed(ctx, slices.DeleteFunc(topics, func(name string) bool { return !writers.Writes[name].Recent() }))
+
+	recent := slices.DeleteFunc(topics, func(name string) bool { return !writers.Writes[name].Recent() })
+	writers.Recompressed, reason = f.Recompressed(ctx, recent)
+	writers.NotRead = cmp.Or(writers.NotRead, reason)
 	return writers
 }
 
-// Recompressed returns those of the topics whose records brokers compress again.
-func (f *Facts) Recompressed(ctx context.Context, topics []string) []string {
-	var found []string
+// Recompressed returns those of the topics whose records brokers compress again, and why some may be missing.
+func (f *Facts) Recompressed(ctx context.Context, topics []string) (found []string, reason string) {
 	options := kafkaapi.DescribeConfigsOptions{Keys: []string{risk.Compression}}
-	for _, topic := range f.kafka.DescribeConfigs(ctx, topicEntities(topics), options) {
-		codec, _ := kafkaapi.FindConfig(topic.Configs, risk.Compression)
-		if risk.Recompresses(codec.Value) {
+	return recompressedAmong(f.kafka.DescribeConfigs(ctx, topicEntities(topics), options))
+}
+
+func recompressedAmong(topics []kafkaapi.EntityConfigs) (found []string, reason string) {
+	for _, topic := range topics {
+		switch codec, _ := kafkaapi.FindConfig(topic.Configs, risk.Compression); {
+		case errors.Is(topic.Err, kafkaapi.ErrUnknownTopic):
+		case topic.Err != nil:
+			reason = cmp.Or(reason, notRead(topic.Err))
+		case risk.Recompresses(codec.Value):
 			found = append(found, topic.Entity.Name)
 		}
 	}
-	return found
+	return found, reason
 }
 
 // effectOf returns the quotas in effect for an entity before and after it gets the declared ones.
