@@ -30,16 +30,18 @@ type ACLChanges struct {
 
 	// guessed has the results of addGuesses.
 	guessed []Use
-	// noted has the principals about which the plan has a note.
-	noted map[string]bool
+	// noted has the notes that the plan has.
+	noted map[noteKind]bool
 }
+
+type noteKind struct{ principal, summary string }
 
 // NewACLChanges returns a plan without changes.
 func NewACLChanges() *ACLChanges {
 	return &ACLChanges{
 		Leaving: map[ACL]ACL{}, givenUp: map[ACL]ACL{},
 		declared: map[ACL]bool{}, created: map[ACL]bool{},
-		noted: map[string]bool{},
+		noted: map[noteKind]bool{},
 	}
 }
 

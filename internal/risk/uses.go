@@ -117,6 +117,7 @@ func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 		}
 		switch finding, found := f.judgeUse(t.changed, use, changes); {
 		case !found, finding.IsNote() && i >= len(hit):
+		case use.hidesIDs() && t.ResourceType != "TransactionalID": // the change of the ID's ACL has that note
 		case finding.IsNote():
 			notes = append(notes, finding)
 		default:
@@ -124,12 +125,10 @@ func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 		}
 	}
 
-	if len(findings) > 0 || len(notes) == 0 || !changes.isFirstNote(t) {
+	if len(findings) > 0 {
 		return findings
 	}
-	notes[0].Detail += fmt.Sprintf(" Check that no running client of %s needs this access, "+
-		"or another one that the plan takes from it.", describePrincipal(t.Principal))
-	return notes[:1]
+	return changes.firstNotes(t, notes)
 }
 
 // addGuesses records and returns the uses that come from the ACLs of a changed principal, because brokers show neither
@@ -161,14 +160,22 @@ func (f ACLFacts) hitBy(t Threat, uses []Use, changes *ACLChanges) []Use {
 	return hit
 }
 
-// isFirstNote reports whether the plan has no note about the principal of a threat so far. A retired application can
-// have hundreds of ACLs. Terraform drops the warnings of a replacement, so its note does not count.
-func (c *ACLChanges) isFirstNote(t Threat) bool {
-	isFirst := !c.noted[t.Principal]
-	if t.changed.Permission != allow || !c.isReplaced(t.changed) {
-		c.noted[t.Principal] = true
+// firstNotes keeps one note with each title that the plan does not have for the principal of a threat so far. A retired
+// application can have hundreds of ACLs. Terraform drops the warnings of a replacement, so its notes do not count.
+func (c *ACLChanges) firstNotes(t Threat, notes []Finding) []Finding {
+	var first []Finding
+	for _, note := range notes {
+		kind := noteKind{t.Principal, note.Summary}
+		if c.noted[kind] || slices.ContainsFunc(first, func(other Finding) bool { return other.Summary == note.Summary }) {
+			continue
+		}
+
+		c.noted[kind] = t.changed.Permission != allow || !c.isReplaced(t.changed)
+		note.Detail += fmt.Sprintf(" Check that no running client of %s needs this access, "+
+			"or another one that the plan takes from it.", describePrincipal(t.Principal))
+		first = append(first, note)
 	}
-	return isFirst
+	return first
 }
 
 func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding, found bool) {
@@ -276,8 +283,15 @@ func describeCauses(causes []ACL, changes *ACLChanges) string {
 
 // doubt returns a note to which Outages adds what to do.
 func doubt(use Use, plan, reason string) Finding {
-	return Note("Change of ACLs may stop a running application", use.sign()+" "+plan+" "+reason)
+	summary := "Change of ACLs may stop a running application"
+	if use.hidesIDs() { // Terraform shows only one of several notes with the same title
+		summary += " with transactions"
+	}
+	return Note(summary, use.sign()+" "+plan+" "+reason)
 }
+
+// hidesIDs reports whether the use stands for transactional IDs that could not be read.
+func (u Use) hidesIDs() bool { return u.TransactionalID != "" && u.NotRead != "" && u.IsDoubtful }
 
 // sign returns the sentence about what shows the application, or about why the provider could not look.
 func (u Use) sign() string {
@@ -358,7 +372,7 @@ func UsedCredential(user, mechanism string, change CredentialChange, uses []Use)
 		return nil
 	}
 
-	does, remedy := "deletes", "Check that no application uses it."
+	does, remedy := "deletes", "Check that no application uses it. "+renameAdvice
 	if change != DeletesCredential {
 		does, remedy = "writes a new password for", "Give them the new password right after the apply."
 	}

@@ -308,3 +308,22 @@ func TestMessagesNameAdministratorsAndPromiseNoAccess(t *testing.T) {
 		t.Errorf("The outage: %s", harm)
 	}
 }
+
+func TestHiddenTransactionalIDsHaveTheirOwnNoteInEveryOrder(t *testing.T) {
+	const write, ids = "Allow app Write Topic orders", "Allow app Write TransactionalID shop"
+	facts := clusterWith(terraform, write, ids, "Allow two Write Topic orders")
+	uses := map[string]Use{
+		"Topic":           {Topic: "orders", Seen: "It got a record."},
+		"TransactionalID": {Topic: "orders", TransactionalID: "shop", Seen: "IDs are hidden.", NotRead: "denied", IsDoubtful: true},
+	}
+
+	for _, plan := range [][]string{{"-" + write, "-" + ids}, {"-" + ids, "-" + write}} {
+		found := planOf(facts, plan, func(change ACLChange, changes *ACLChanges) []Finding {
+			threat := facts.Threats(change, changes)[0]
+			return facts.Outages(threat, []Use{uses[threat.ResourceType]}, changes)
+		})
+		if verdicts(found) != "note note" || found[0].Summary == found[1].Summary || strings.Count(detailsOf(found), "IDs are hidden.") != 1 {
+			t.Errorf("%q: %v", plan, found)
+		}
+	}
+}

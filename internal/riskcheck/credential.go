@@ -15,8 +15,6 @@ type Credentials struct {
 	alone
 	// Own is the credential with which Terraform logs in, and Other one that the resource has in its state.
 	Own, Other Credential
-	// IsTakenOver says that another resource declares Other.
-	IsTakenOver bool
 }
 
 // Credential is the change of one credential. The zero value has none.
@@ -48,7 +46,7 @@ func protectedCredential(_ context.Context, f *Facts, c Credentials) []risk.Find
 func usedCredential(ctx context.Context, f *Facts, c Credentials) []risk.Finding {
 	other := c.Other
 	isReported := len(protectedCredential(ctx, f, c)) > 0
-	if other.Change == risk.KeepsPassword || isReported || other.Change == risk.DeletesCredential && c.IsTakenOver {
+	if other.Change == risk.KeepsPassword || isReported {
 		return nil
 	}
 	return risk.UsedCredential(other.User, other.Mechanism, other.Change, f.TopicsInUse(ctx, other.principal()))

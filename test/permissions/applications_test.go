@@ -111,6 +111,10 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 	a.Plan(onGroup, nil).Diagnostics.OneWarning(t).Expect(t, a.name+`" has 1 member`, "moved block", id)
 	a.Plan(a.credential, nil).Diagnostics.OneWarning(t).Expect(t, "credential may stop", a.topic, "has 1 member")
 
+	renamed := a.Walk()
+	renamed.Plan(a.Resource("kafka_user_scram_credential"), credentialOf(a.name))
+	renamed.Plan(a.credential, nil).Diagnostics.Expect(t, "credential may stop", "moved block")
+
 	a.Provider["fail_on_risks"] = []string{"outage"}
 	denial := allowing(a.name, "All", "Topic", a.topic).With("acl_permission_type", "Deny")
 	a.Plan(a.Resource("kafka_acl"), denial).Diagnostics.One(t).Expect(t, "adds an ACL that denies", id)

@@ -20,7 +20,7 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model) di
 
 	change := riskcheck.Credentials{Own: r.ownChange(config, plan, state)}
 	if former := state.credential(); former.User != "" && !r.Run.Kafka.LogsInWith(former) {
-		change.Other, change.IsTakenOver = formerChange(config, plan, state), r.Run.Managed(former).IsOwned()
+		change.Other = formerChange(config, plan, state)
 	}
 	return r.Run.CheckRisks(ctx, change)
 }
