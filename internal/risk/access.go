@@ -33,8 +33,8 @@ func (a ACL) blocks(operation string) bool {
 // Request is an operation of a client on one resource.
 type Request struct{ Principal, Host, Operation, ResourceType, ResourceName string }
 
-// Permits reports whether a client that is no super user can do an operation now, as the rules about applications see
-// it. Tests compare that with the answers of brokers.
+// Permits reports whether a client that is no super user can do an operation now according to the rules about
+// applications. Tests compare that with the answers of brokers.
 func (f ACLFacts) Permits(r Request) bool {
 	now := access{Authorizer: f.Authorizer, isOpen: f.Unprotected == Open}
 	return now.may(client{r.Principal, r.Host}, need{f.Dialect.resource(r.ResourceType, r.ResourceName), r.Operation})

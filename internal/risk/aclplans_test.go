@@ -122,7 +122,7 @@ func TestRandomChangesOfACLsHaveTheSameRisksInEveryOrder(t *testing.T) {
 	}
 }
 
-// The rules compare ACLs with each other, and Permits compares them with one client, as brokers do.
+// The rules compare ACLs with each other, and Permits compares them with one client like a broker.
 func TestNoClientLosesAccessWithoutAMessage(t *testing.T) {
 	losses := 0
 	for seed := range uint64(8000) {

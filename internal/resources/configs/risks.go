@@ -24,7 +24,7 @@ func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
 	}
 }
 
-// NewTopic returns the configs of a topic that does not exist yet, as the risk checks need them.
+// NewTopic describes the configs of a topic that does not exist yet to the risk checks.
 func (v Values) NewTopic(name string) riskcheck.NewTopic {
 	return riskcheck.NewTopic{
 		Name:      name,
