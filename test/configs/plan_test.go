@@ -18,7 +18,10 @@ type exception struct {
 }
 
 var exceptions = []exception{
-	{regexp.MustCompile(`min\.compaction\.lag\.ms=\d{5,}$|backoff\.ms=\d{5,6}$`), "it delays compaction as it says, and the probe does not wait so long"},
+	{
+		regexp.MustCompile(`min\.compaction\.lag\.ms=\d{5,}$|log\.cleaner\.backoff\.ms=\d{5,6}$`),
+		"it delays compaction as it says, and the probe does not wait so long",
+	},
 }
 
 // verdict is what a plan says about the harm of a value.
