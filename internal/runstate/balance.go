@@ -35,7 +35,11 @@ type balanceClaim struct {
 type ClosedBrokers struct{ ToEmpty, Cordoned, Demoted []int32 }
 
 // Gains are the brokers that a change of a topic gives a replica, and those that it makes preferred leaders.
-type Gains struct{ Replicas, Leaders []int32 }
+type Gains struct {
+	Replicas, Leaders []int32
+	// Candidates are the brokers among which Kafka chooses the replicas of a new topic.
+	Candidates []int32
+}
 
 // gainsClaim is a planned resource that changes the replicas of a topic.
 type gainsClaim struct {
@@ -94,7 +98,7 @@ func (r *Run) ClaimGains(topic string, owner Owner, gains Gains) (diags diag.Dia
 // conflicts returns a warning for each attribute of the balance that the gains go against.
 func (c gainsClaim) conflicts(closed ClosedBrokers) (diags diag.Diagnostics) {
 	check := func(attribute, gain string, listed, gaining []int32) {
-		both := slices.DeleteFunc(slices.Clone(gaining), func(id int32) bool { return !slices.Contains(listed, id) })
+		both := inBoth(gaining, listed)
 		if len(both) == 0 {
 			return
 		}
@@ -107,7 +111,23 @@ func (c gainsClaim) conflicts(closed ClosedBrokers) (diags diag.Diagnostics) {
 	check("brokers_to_empty", "replicas", closed.ToEmpty, c.Replicas)
 	check("cordoned", "replicas", closed.Cordoned, c.Replicas)
 	check("demoted", "leaders", closed.Demoted, c.Leaders)
+
+	// The text names no topic, so that the balance gives it once for all of them.
+	checkCandidates := func(attribute string, listed []int32) {
+		if both := inBoth(c.Candidates, listed); len(both) > 0 {
+			diags.AddWarning(fmt.Sprintf("New topics may get replicas against %s of the balance", attribute), fmt.Sprintf(
+				"Kafka chooses the brokers of new topics, and does not know that brokers %s are in %s of kafka_cluster_balance. "+
+					"Unless they are cordoned in Kafka, plan again after this apply, and before you stop one of them.",
+				display.IDs(both), attribute))
+		}
+	}
+	checkCandidates("brokers_to_empty", closed.ToEmpty)
+	checkCandidates("cordoned", closed.Cordoned)
 	return diags
+}
+
+func inBoth(a, b []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(a), func(id int32) bool { return !slices.Contains(b, id) })
 }
 
 // ClaimBrokers records that a planned resource declares assignment or placement for a topic. It returns an error if

@@ -54,14 +54,21 @@ func (p *operation) claimGains(held, wanted placement.Assignment) {
 	p.diags.Append(p.run.ClaimGains(p.Topic, p.Owner, gains)...)
 }
 
-// claimNewTopic is claimGains for a topic that is created with replica lists. Kafka chooses those of other topics.
+// claimNewTopic is claimGains for a topic that is created. Without declared brokers, Kafka may choose any live one.
 func (p *operation) claimNewTopic(ctx context.Context) {
-	lists := p.declared.assignment
-	if lists == nil && p.kafka != nil && p.Config.declaresBrokers() {
+	lists, canRead := p.declared.assignment, p.kafka != nil && !p.run.Command.IsApplying()
+	if lists == nil && canRead && p.Config.declaresBrokers() {
 		planned, _ := p.NewTopic(ctx, p.Topic, p.Config) // the validation of the topic reports an error
 		lists = planned.Assignment
 	}
-	p.claimGains(nil, lists)
+	if lists != nil || !canRead {
+		p.claimGains(nil, lists)
+		return
+	}
+
+	brokers, _, _ := p.kafka.CachedBrokers(ctx)
+	live := placement.Added(fenced(brokers), idsOf(brokers))
+	p.diags.Append(p.run.ClaimGains(p.Topic, p.Owner, runstate.Gains{Candidates: live})...)
 }
 
 // applyBesideBalance changes the replicas when kafka_cluster_balance is not moving them.

@@ -155,3 +155,23 @@ func (h harness) applyAll(resources []*acctest.Resource, configs []values, order
 	running.Wait()
 	slices.Concat(said...).NoErrors(h.t)
 }
+
+func TestNewTopicMayRefillAnEmptiedBroker(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, testbed.Shared(t))
+	blocks := []block{
+		{typeName, values{"brokers_to_empty": []any{3}}},
+		{"kafka_topic", values{"name": h.prefix + "new", "partitions": 3, "replication_factor": 1}},
+	}
+
+	for range 2 {
+		slices.Reverse(blocks)
+
+		walk := h.Walk()
+		var said acctest.Diagnostics
+		for _, next := range blocks {
+			said = append(said, walk.Plan(h.Resource(next.typeName), next.config).Diagnostics...)
+		}
+		said.Warning(t, "New topics may get replicas against brokers_to_empty").Expect(t, "brokers [3]")
+	}
+}
