@@ -18,6 +18,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -76,6 +77,8 @@ func startSubjects(t *testing.T, count int) (*testbed.Cluster, []*subject) {
 		}
 	}
 
+	disableEligibleLeaders(t, cluster)
+
 	var subjects []*subject
 	var group errgroup.Group
 	for _, broker := range cluster.Brokers()[1:] {
@@ -87,6 +90,19 @@ func startSubjects(t *testing.T, count int) (*testbed.Cluster, []*subject) {
 		t.Fatal(err)
 	}
 	return cluster, subjects
+}
+
+// disableEligibleLeaders avoids a defect of Kafka 4.4.0. After the deletion of a topic whose replica was an eligible leader,
+// the controller can fail each time that broker registers after a crash. Versions without the feature reject the request.
+func disableEligibleLeaders(t *testing.T, cluster *testbed.Cluster) {
+	t.Helper()
+	const safeDowngrade = 2
+	request := kmsg.NewPtrUpdateFeaturesRequest()
+	request.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{{Feature: "eligible.leader.replicas.version", UpgradeType: safeDowngrade}}
+
+	if _, err := request.RequestWith(t.Context(), cluster.Client(t)); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // requireSmallVolume fails unless brokers that fill their disk leave the machine alone.
