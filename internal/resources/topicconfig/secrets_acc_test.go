@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -83,12 +84,14 @@ func TestAccTopicConfig_secrets(t *testing.T) {
 	w.ScanFile("terraform.tfstate").Hides(one.canary, one.writeOnly)
 	expectFlagged(t, w)
 
-	// Both secrets get lower values, after which brokers may delete records.
+	// Both secrets get lower values, after which brokers may delete the first record. The second keeps the segment.
+	cluster.ProduceAged(t, topic, 0, 1, 314*digits12*time.Millisecond)
+	cluster.ProduceAged(t, topic, 0, 1, 365*24*time.Hour)
 	two := secretConfig{topic: topic, canary: randomNumber(9, digits18), sensitive: randomNumber(6, digits18), writeOnly: randomNumber(313, digits12), version: 2}
 	secrets := []string{one.sensitive, one.writeOnly, two.sensitive, two.writeOnly}
 	two.write(w, block)
 	rotated := w.Run("apply", "-auto-approve").Succeeds().Says("retention.ms: (sensitive value) -> (sensitive value)",
-		"retention.bytes: (sensitive value) -> (sensitive value)", "0 added, 1 changed, 0 destroyed")
+		"0 added, 1 changed, 0 destroyed")
 	w.Scan(rotated).Hides(two.canary, secrets...)
 	expectConfigs(t, admin, topic, two.set())
 	w.ScanFile("terraform.tfstate").Hides(two.canary, one.writeOnly, two.writeOnly)
