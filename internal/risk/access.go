@@ -194,7 +194,17 @@ func (a access) impactOf(use Use) impact {
 	if use.TransactionalID != "" && !slices.ContainsFunc(worst.causes, takesID) {
 		return impact{}
 	}
+	if use.TransactionalID != "" && use.Topic != "" && a.isIDOfAnother(use, worst.causes) {
+		return impact{}
+	}
 	return worst
+}
+
+// isIDOfAnother reports whether only an ACL on all transactional IDs is lost, and another principal keeps the ID. An
+// administrator may be the only one with both the ID of one application and the topic of another, and runs neither.
+func (a access) isIDOfAnother(use Use, causes []ACL) bool {
+	namesID := func(acl ACL) bool { return acl.ResourceType == "TransactionalID" && !acl.scope().isAll() }
+	return !slices.ContainsFunc(causes, namesID) && a.impactOf(Use{TransactionalID: use.TransactionalID}).keeper != ""
 }
 
 func (a access) impactAt(needs []need, hosts []string) impact {

@@ -124,7 +124,11 @@ func TestChangesOfACLsAddUpInEveryOrder(t *testing.T) {
 		"a part of a range":    {list{write + " 10.0.0.0/8"}, list{"+Deny app All Topic * 10.0.0.0/24"}, writer, Closed, "note"},
 
 		"prefix of IDs narrowed": {list{write, transactions}, list{transactions + " > Allow app Write TransactionalID shop-2+"}, transactional, Closed, outage},
-		"the ID stays inside":    {list{write, transactions}, list{transactions + " > Allow app Write TransactionalID shop-1+"}, transactional, Closed, ""},
+		"an administrator's IDs": {
+			list{"Allow admin All Topic *", "Allow admin All TransactionalID *", write, "Allow other Write TransactionalID shop-+"},
+			list{"-Allow admin All TransactionalID *"}, transactional, Closed, "",
+		},
+		"the ID stays inside": {list{write, transactions}, list{transactions + " > Allow app Write TransactionalID shop-1+"}, transactional, Closed, ""},
 
 		"open again":           {list{topic}, list{"-" + topic}, reader, Open, ""},
 		"another ACL stays":    {list{topic, write}, list{"-" + topic}, reader, Open, outage},

@@ -233,6 +233,7 @@ func TestOneFailedPlanNamesEveryOutageOfAnACL(t *testing.T) {
 		a.Cluster.ProduceAged(t, topic, 0, 1, 0)
 	}
 	a.admin.Provider["fail_on_risks"] = []string{"outage"}
+	defer delete(a.admin.Provider, "fail_on_risks") // the clean-up removes the administrator of other tests' clients
 
 	said := a.admin.Plan(prefix, nil).Diagnostics
 	var ids []string
