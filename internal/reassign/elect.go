@@ -25,8 +25,9 @@ type Elections struct {
 	// Elected has Count partitions. Brokers may not show their leaders yet.
 	Elected kafkaapi.TopicPartitions
 	Count   int
-	// Rejected are in order of their topics. A topic that was deleted needs no leader, so it is in neither list.
-	Rejected []RejectedElection
+	// Rejected are in order of their topics. Unknown are rejected because Kafka does not know them, for example
+	// because their topic has just been deleted.
+	Rejected, Unknown []RejectedElection
 }
 
 // RejectedElection is a partition whose first replica Kafka has not made its leader.
@@ -62,7 +63,9 @@ func (e *Elections) add(topic string, partition int32, err error) {
 	case err == nil:
 		e.Elected[topic] = append(e.Elected[topic], partition)
 		e.Count++
-	case !errors.Is(err, kafkaapi.ErrUnknownTopic):
+	case errors.Is(err, kafkaapi.ErrUnknownTopic):
+		e.Unknown = append(e.Unknown, RejectedElection{Topic: topic, Partition: partition, Err: err})
+	default:
 		e.Rejected = append(e.Rejected, RejectedElection{Topic: topic, Partition: partition, Err: err})
 	}
 }

@@ -408,7 +408,7 @@ func (a *applying) elect(ctx context.Context, partitions []int32) ([]int32, erro
 	if err != nil {
 		return partitions, err
 	}
-	for _, rejected := range elections.Rejected {
+	for _, rejected := range slices.Concat(elections.Rejected, elections.Unknown) {
 		a.diags.AddWarning(fmt.Sprintf("No preferred leader for partition %d of topic %q", rejected.Partition, a.Topic),
 			diagnostics.Explain(rejected.Err, "The replicas are as declared. Kafka elects the preferred leader when it can."))
 	}
