@@ -197,13 +197,13 @@ func implied(acl string) (describes string, alters bool) {
 	return "DESCRIBE" + rest, alters
 }
 
-// aboutStreams matches the paragraph that asks for the ACLs of the risk checks, which are no part of these sets.
-var aboutStreams = regexp.MustCompile(`.* Kafka Streams application .*`)
+// aboutRisks matches the paragraph that asks for the ACLs of the risk checks, which are no part of these sets.
+var aboutRisks = regexp.MustCompile(`.* (Kafka Streams application |is below its traffic:).*`)
 
 // names reports whether one of the diagnostics names the ACL as one that an operation needs.
 func names(said acctest.Diagnostics, acl string) bool {
 	for _, d := range said {
-		d.Detail = aboutStreams.ReplaceAllString(d.Detail, "")
+		d.Detail = aboutRisks.ReplaceAllString(d.Detail, "")
 		if d.Contains(acl) {
 			return true
 		}
