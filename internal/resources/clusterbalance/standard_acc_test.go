@@ -19,7 +19,10 @@ import (
 func TestAccClusterBalance_standard(t *testing.T) {
 	const address = typeName + ".test"
 	h := newHarness(t, testbed.Shared(t))
-	h.topic("a", 6, 1, 2)
+
+	// With less data, the brokers would be less than 1 MiB from their shares.
+	addTopic := func(name string, replicas ...int32) { h.Cluster.Produce(t, h.topic(name, 6, replicas...), 6, 1<<20) }
+	addTopic("a", 1, 2)
 
 	config := func(attributes string) string {
 		block := `resource "kafka_cluster_balance" "test" {` + "\n" + attributes + "\n}\n"
@@ -41,7 +44,7 @@ func TestAccClusterBalance_standard(t *testing.T) {
 				Check:            has(counts{1: 4, 2: 4, 3: 4}, counts{1: 2, 2: 2, 3: 2}),
 			},
 			{
-				PreConfig:        func() { h.topic("b", 6, 3, 1) },
+				PreConfig:        func() { addTopic("b", 3, 1) },
 				Config:           config(""),
 				ConfigPlanChecks: testcase.Plans(address, plancheck.ResourceActionUpdate),
 				Check:            has(counts{1: 8, 2: 8, 3: 8}, counts{1: 4, 2: 4, 3: 4}),
