@@ -176,13 +176,14 @@ func (c *cluster) checkWhileNotWell(p *partition, to []int32, text string) {
 	c.counts["moves while a broker is not well"]++
 
 	removing := placement.Added(to, p.replicas)
+	onlyReorders := len(removing) == 0
 	if len(placement.Added(a.toEmpty, removing)) < len(removing) {
 		removing = placement.Added(a.cordoned, removing) // Kafka would reject the new list with a cordoned broker
 	}
 
 	isDemoted := func(id int32) bool { return slices.Contains(a.demoted, id) }
 	restoresOrder := p.cancelled != nil
-	if slices.ContainsFunc(removing, a.stays) || len(removing) == 0 && !slices.ContainsFunc(to, isDemoted) && !restoresOrder {
+	if slices.ContainsFunc(removing, a.stays) || onlyReorders && !slices.ContainsFunc(to, isDemoted) && !restoresOrder {
 		c.violate("only emptying and demoting while a broker is not well", fmt.Sprintf("brokers %v are not well, and %s", a.unwell, text))
 	}
 }

@@ -308,15 +308,17 @@ func (c *cluster) brokersWhere(meets func(*broker) bool) (ids []int32) {
 // volumes returns the known sizes of the brokers' disks, or nil unless all brokers that are well report them.
 //
 // Directories with the same total and free bytes count as one volume, and so do the empty disks of a new broker.
-// Brokers whose directories have the same sizes therefore all get the largest result among them.
-func (c *cluster) volumes() map[int32]int64 {
+// Brokers whose directories have the same sizes therefore all get the largest result among them. A broker to empty
+// does not count for the others, because its disks look like one when it is empty.
+func (c *cluster) volumes(toEmpty []int32) map[int32]int64 {
 	volumes := map[int32]int64{}
 	for id, b := range c.brokers {
 		if b.volume <= 0 && b.trouble == "" {
 			return nil
 		}
 		for _, other := range c.brokers {
-			if b.volume > 0 && slices.EqualFunc(b.dirs, other.dirs, haveSameSize) {
+			isPeer := other == b || !slices.Contains(toEmpty, other.id)
+			if isPeer && b.volume > 0 && slices.EqualFunc(b.dirs, other.dirs, haveSameSize) {
 				volumes[id] = max(volumes[id], other.volume)
 			}
 		}

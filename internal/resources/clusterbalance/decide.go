@@ -67,7 +67,7 @@ func optionsFor(c *cluster, g goal) placement.Options {
 	options.Completion = c.completion
 	options.NegligibleBytes, options.AvoidWithoutRack = negligibleBytes, true
 	if len(g.Capacity) == 0 {
-		options.Capacity, options.EqualLeaders = c.volumes(), true
+		options.Capacity, options.EqualLeaders = c.volumes(g.toEmpty), true
 	}
 
 	// The others would be evened out for a cluster that is another one after a restart.
