@@ -97,6 +97,9 @@ func TestBrokerFaults(t *testing.T) {
 				if err := c.WaitBrokers(t.Context()); err != nil {
 					t.Fatal(err)
 				}
+				for _, broker := range c.Brokers() {
+					c.WaitInSync(t, broker.ID) // a plan rightly rejects some changes until then
+				}
 				h.Client = c.Client(t) // connections from before the fault may hang
 				t.Logf("Round %d: %d resources, errors during the fault: %d", round, len(config), len(failed))
 				if _, err := terraform.converge(config); err != nil {

@@ -38,7 +38,12 @@ func (c *Cluster) Repair(t testing.TB, broker int) {
 	if err := c.Restart(context.Background(), broker); err != nil {
 		t.Fatalf("Restart broker %d: %v", broker, err)
 	}
+	c.WaitInSync(t, broker)
+}
 
+// WaitInSync waits until all running brokers list all replicas of a broker as in sync.
+func (c *Cluster) WaitInSync(t testing.TB, broker int) {
+	t.Helper()
 	c.waitPartitions(t, func(topic string, p kmsg.MetadataResponseTopicPartition) error {
 		if slices.Contains(p.Replicas, int32(broker)) && !slices.Contains(p.ISR, int32(broker)) {
 			return fmt.Errorf("broker %d is out of sync for partition %d of topic %q", broker, p.Partition, topic)
