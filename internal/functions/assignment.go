@@ -17,6 +17,9 @@ import (
 // The functions do not know the topic, so they return the same assignment for all topics.
 const anyTopic = ""
 
+// maxReplicas limits the memory of a result with few partitions and a mistyped replication factor.
+const maxReplicas = 1_000_000
+
 var spreadReplicas = pureFunction{
 	name: "spread_replicas",
 	definition: function.Definition{
@@ -27,7 +30,8 @@ var spreadReplicas = pureFunction{
 			"partitions, declare `partitions` and `replication_factor` in `kafka_topic` instead.",
 		Parameters: []function.Parameter{
 			function.NumberParameter{Name: "partitions", MarkdownDescription: "Number of partitions. At most 250,000."},
-			function.NumberParameter{Name: "replication_factor", MarkdownDescription: "Number of replicas of each partition. At most the number of brokers."},
+			function.NumberParameter{Name: "replication_factor", MarkdownDescription: "Number of replicas of each partition. At most the number of brokers. " +
+				"All partitions together have at most 1,000,000 replicas."},
 			brokersParameter(),
 		},
 		Return: function.MapReturn{ElementType: assignmentResult.ElemType},
@@ -44,6 +48,9 @@ var spreadReplicas = pureFunction{
 		replicas, ok := int32Of(arguments[1])
 		if !ok || replicas < 1 || int(replicas) > len(brokers) {
 			return nil, badArgument(1, fmt.Errorf("replication_factor is %s, and has to be a number from 1 to %d, the number of brokers", arguments[1], len(brokers)))
+		}
+		if all := int64(partitions) * int64(replicas); all > maxReplicas {
+			return nil, badArgument(1, fmt.Errorf("the topic would have %d replicas, and the maximum is %d; lower it, or lower partitions", all, maxReplicas))
 		}
 		a, err := placement.Spread(anyTopic, int(partitions), int(replicas), brokers)
 		if err != nil {

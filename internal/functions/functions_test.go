@@ -119,6 +119,10 @@ func TestBadArguments(t *testing.T) {
 		{"spread_replicas", []any{0, 1, racks}, "partitions", "partitions is 0"},
 		{"spread_replicas", []any{1.5, 1, racks}, "partitions", "partitions is 1.5"},
 		{"spread_replicas", []any{250001, 1, racks}, "partitions", "from 1 to 250000"},
+		{
+			"spread_replicas", []any{200001, 5, object{"1": nil, "2": nil, "3": nil, "4": nil, "5": nil}},
+			"replication_factor", "1000005 replicas, and the maximum is 1000000",
+		},
 		{"spread_replicas", []any{1, 4, racks}, "replication_factor", "replication_factor is 4, and has to be a number from 1 to 3, the number of brokers"},
 		{"spread_replicas", []any{1, -1, racks}, "replication_factor", "replication_factor is -1"},
 		{"spread_replicas", []any{1, 1, object{}}, "brokers", "brokers is empty"},
@@ -153,6 +157,7 @@ func TestBadArguments(t *testing.T) {
 		{"reassignment_json_decode", []any{`{"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[1,null]}]}`}, "json", "topic a: partition 0 has null"},
 		{"reassignment_json_decode", []any{"Heading\n{\"partitions\":[\n{},]}"}, "json", "line 3, column 4"},
 		{"reassignment_json_decode", []any{`{"partitions":[{"replicas":["1"]}]}`}, "json", `line 1, column 31: "partitions.replicas" needs a whole number`},
+		{"reassignment_json_decode", []any{`{"partitions":[{"topic":"a\n::error::b"}]}`}, "json", "topic a ::error::b"},
 		{"reassignment_json_decode", []any{""}, "json", "no JSON object"},
 		{"reassignment_json_decode", []any{`{"version":1,"partitions":[`}, "json", "the text ends too early"},
 		{"reassignment_json_decode", []any{`{"version":1,"partitions":"all"}`}, "json", "not the JSON of kafka-reassign-partitions.sh"},

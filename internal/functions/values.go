@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/function"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
@@ -25,9 +26,9 @@ var (
 )
 
 // badArgument returns an error about an argument. Terraform adds the name of the parameter in front
-// and a full stop at the end.
+// and a full stop at the end. It has one line, because it can quote a name from a file.
 func badArgument(position int64, err error) *function.FuncError {
-	return function.NewArgumentFuncError(position, strings.TrimSuffix(err.Error(), "."))
+	return function.NewArgumentFuncError(position, display.OneLine(strings.TrimSuffix(err.Error(), ".")))
 }
 
 func brokersParameter() function.Parameter {
