@@ -144,11 +144,10 @@ func (m managed) addState(path string) error {
 		}
 
 		k := all[at]
-		var attributes *stored
-		if json.Unmarshal(i.attributes, &attributes) != nil || attributes == nil || k.identify(*attributes) == (identity{}) {
+		if i.attributes == nil || k.identify(*i.attributes) == (identity{}) {
 			return fmt.Errorf("one of its %s lacks the attributes that name the object", k.name)
 		}
-		m[object{k.name, k.identify(*attributes)}] = true
+		m[object{k.name, k.identify(*i.attributes)}] = true
 	}
 	return nil
 }

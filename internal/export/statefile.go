@@ -4,6 +4,7 @@ package export
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -34,7 +35,18 @@ var (
 // instance is a resource instance of a state. It may be tainted or deposed.
 type instance struct {
 	mode, typeName, provider string
-	attributes               json.RawMessage
+	attributes               *stored // nil if they are missing or have other types
+}
+
+// attributes keeps only those that name an object, because the others are most of a state.
+type attributes struct{ stored *stored }
+
+// UnmarshalJSON accepts everything, because a resource of another provider has other types.
+func (a *attributes) UnmarshalJSON(text []byte) error {
+	if json.Unmarshal(text, &a.stored) != nil {
+		a.stored = nil
+	}
+	return nil
 }
 
 // readState returns the instances in a state file, or in the output of terraform show -json.
@@ -137,9 +149,9 @@ func instancesOfState(text []byte) ([]instance, error) {
 		Resources []struct {
 			Mode, Type, Provider string
 			Instances            []struct {
-				Attributes json.RawMessage
+				Attributes attributes
 				// Flat has the attributes of an instance that no refresh has upgraded since Terraform 0.11.
-				Flat json.RawMessage `json:"attributes_flat"`
+				Flat attributes `json:"attributes_flat"`
 			}
 		}
 	}
@@ -153,11 +165,8 @@ func instancesOfState(text []byte) ([]instance, error) {
 			return nil, errFormat
 		}
 		for _, i := range r.Instances {
-			attributes := i.Attributes
-			if len(attributes) == 0 {
-				attributes = i.Flat
-			}
-			all = append(all, instance{mode: r.Mode, typeName: r.Type, provider: r.Provider, attributes: attributes})
+			found := cmp.Or(i.Attributes.stored, i.Flat.stored)
+			all = append(all, instance{mode: r.Mode, typeName: r.Type, provider: r.Provider, attributes: found})
 		}
 	}
 	return all, nil
@@ -168,7 +177,7 @@ type shownModule struct {
 	Resources []struct {
 		Mode, Type string
 		Provider   string `json:"provider_name"`
-		Values     json.RawMessage
+		Values     attributes
 	}
 	Children []shownModule `json:"child_modules"`
 }
@@ -190,7 +199,7 @@ func instancesOfShow(text []byte) ([]instance, error) {
 			if r.Mode == "" || r.Type == "" {
 				return nil, errFormat
 			}
-			all = append(all, instance{mode: r.Mode, typeName: r.Type, provider: r.Provider, attributes: r.Values})
+			all = append(all, instance{mode: r.Mode, typeName: r.Type, provider: r.Provider, attributes: r.Values.stored})
 		}
 		modules = append(modules, modules[0].Children...)
 	}
