@@ -67,3 +67,27 @@ func TestProviderBlockIsWrittenIfThereIsNone(t *testing.T) {
 		t.Errorf("provider.tf has %d blocks", n)
 	}
 }
+
+func TestProviderBlockIsFoundInEachKindOfFile(t *testing.T) {
+	for _, c := range []struct {
+		name, text string
+		configures bool
+	}{
+		{"main.tofu", `provider "kafka" {}`, true},
+		{"main.tf.json", `{"provider": {"kafka": {}}}`, true},
+		{"main.tf.json", `{"provider": [{"kafka": [{"alias": "a"}]}]}`, true},
+		{"main.tofu.json", `{"terraform": {"required_providers": {}}}`, true},
+		{"main.tf.json", `{"provider": {"aws": {}}, "terraform": {"backend": {"s3": {}}}}`, false},
+		{"main.tf.json", `{"provider": {"kafka": {}}, "//": "` + strings.Repeat("a", 2<<20) + `"}`, true},
+		{"main.tf.json", `[1]`, false},
+		{"main.json", `{"provider": {"kafka": {}}}`, false},
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, c.name), []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := configuresProviders(dir); err != nil || (got == c.name) != c.configures {
+			t.Errorf("configuresProviders = %q, %v for %s with %.80s", got, err, c.name, c.text)
+		}
+	}
+}

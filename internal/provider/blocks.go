@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/hashicorp/hcl/v2/json"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
@@ -30,14 +30,19 @@ type Blocks struct {
 // FindBlocks looks through the configuration files of a directory. It skips those that it cannot open, and returns
 // an error only for one that is too large.
 func FindBlocks(dir string) (found Blocks, err error) {
-	names, _ := fs.Glob(os.DirFS(filepath.Clean(dir)), "*.tf") // the pattern is valid
-	for _, name := range names {
+	entries, _ := os.ReadDir(filepath.Clean(dir)) // A directory that cannot be read shows no blocks.
+	for _, entry := range entries {
+		name := entry.Name()
+		if !configurationFile.MatchString(name) {
+			continue
+		}
+
 		text, err := inputfile.Terraform.Read(filepath.Join(dir, name))
 		if tooLarge, ok := errors.AsType[*inputfile.TooLargeError](err); ok {
 			return found, tooLarge
 		}
 
-		hasProvider, hasRequired := blocksIn(text)
+		hasProvider, hasRequired := blocksIn(name, text)
 		if hasProvider {
 			found.Provider = cmp.Or(found.Provider, name)
 		}
@@ -52,28 +57,35 @@ func FindBlocks(dir string) (found Blocks, err error) {
 const maxParsed = 1 << 20
 
 var (
-	providerStart = regexp.MustCompile(`provider\s+"?kafka"?\s*\{`)
-	requiredStart = regexp.MustCompile(`required_providers\s*\{`)
+	configurationFile = regexp.MustCompile(`\.(tf|tofu)(\.json)?$`)
+	providerStart     = regexp.MustCompile(`provider\s+"?kafka"?\s*\{|"provider"\s*:[\s\[]*\{\s*"kafka"`)
+	requiredStart     = regexp.MustCompile(`required_providers("\s*:[\s\[]*|\s*)\{`)
 )
 
 // blocksIn reports which of the blocks a file has. In a large file, a block in a comment counts too.
-func blocksIn(text []byte) (hasProvider, hasRequired bool) {
+func blocksIn(name string, text []byte) (hasProvider, hasRequired bool) {
 	if len(text) > maxParsed {
 		return providerStart.Match(text), requiredStart.Match(text)
 	}
 
-	file, _ := hclsyntax.ParseConfig(text, "", hcl.InitialPos) // After an error, it has the blocks that are valid.
-	body, ok := file.Body.(*hclsyntax.Body)
-	if !ok {
-		return false, false
+	// After an error, a file has the blocks that are valid.
+	var file *hcl.File
+	if filepath.Ext(name) == ".json" {
+		file, _ = json.Parse(text, name)
+	} else {
+		file, _ = hclsyntax.ParseConfig(text, name, hcl.InitialPos)
 	}
 
-	isRequired := func(b *hclsyntax.Block) bool { return b.Type == "required_providers" }
-	for _, b := range body.Blocks {
-		hasProvider = hasProvider || b.Type == "provider" && slices.Equal(b.Labels, []string{"kafka"})
-		hasRequired = hasRequired || b.Type == "terraform" && slices.ContainsFunc(b.Body.Blocks, isRequired)
-	}
-	return hasProvider, hasRequired
+	isKafka := func(b *hcl.Block) bool { return b.Labels[0] == "kafka" }
+	requires := func(b *hcl.Block) bool { return len(blocksOf(b.Body, "required_providers")) > 0 }
+	return slices.ContainsFunc(blocksOf(file.Body, "provider", "name"), isKafka),
+		slices.ContainsFunc(blocksOf(file.Body, "terraform"), requires)
+}
+
+// blocksOf returns the blocks of a type that have these labels.
+func blocksOf(body hcl.Body, blockType string, labels ...string) hcl.Blocks {
+	content, _, _ := body.PartialContent(&hcl.BodySchema{Blocks: []hcl.BlockHeaderSchema{{Type: blockType, LabelNames: labels}}})
+	return content.Blocks
 }
 
 // UnreadBlock returns the sentences for a command that could not connect, if one of the directories has a provider
