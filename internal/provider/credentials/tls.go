@@ -7,11 +7,14 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
 
 	"github.com/youmark/pkcs8"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/inputfile"
 )
 
 // The settings that have certificates or a key.
@@ -47,6 +50,11 @@ func (s TLS) Config() (*tls.Config, error) {
 		ServerName: s.ServerName,
 		// The user asked for this. The description of the attribute warns about it.
 		InsecureSkipVerify: s.InsecureSkipVerify, //nolint:gosec // as above
+	}
+	if s.CACertificate == "" || s.KeepSystemCAs {
+		if err := checkSystemCAs(); err != nil {
+			return nil, err
+		}
 	}
 	if s.CACertificate != "" {
 		config.RootCAs = x509.NewCertPool()
@@ -84,11 +92,23 @@ func (s TLS) Config() (*tls.Config, error) {
 // Roots returns the CA certificates to trust for servers that are not brokers: those of the
 // operating system and CACertificate.
 func (s TLS) Roots() (*x509.CertPool, error) {
+	if err := checkSystemCAs(); err != nil {
+		return nil, err
+	}
+
 	roots := systemCAs()
 	if s.CACertificate == "" {
 		return roots, nil
 	}
 	return roots, s.addCAs(roots)
+}
+
+// checkSystemCAs limits the file that Go reads in place of the CAs of the operating system.
+func checkSystemCAs() error {
+	if err := inputfile.Credentials.Check(os.Getenv("SSL_CERT_FILE")); err != nil {
+		return missing(settingCA, "Invalid SSL_CERT_FILE", "%w. Set SSL_CERT_FILE to a file with CA certificates", err)
+	}
+	return nil
 }
 
 func systemCAs() *x509.CertPool {
