@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
 )
 
@@ -132,6 +133,18 @@ func (h *secured) namesVariablesInCommands(t *testing.T) {
 		for _, command := range []string{"status", "export"} {
 			w.Shell(`. ./env.sh; unset `+variable+`; "$PROVIDER" `+command).Exits(1).Says(remedy, unreadBlock)
 		}
+	}
+}
+
+func TestAccCommandsNameTheVariableOfAWrongCluster(t *testing.T) {
+	clearEnvironment(t)
+	w := cli.New(t)
+	w.Setenv("PROVIDER", cli.Provider(t))
+	w.Setenv("KAFKA_BOOTSTRAP_SERVERS", strings.Join(testbed.Shared(t).BootstrapServers(), ","))
+	w.Setenv("KAFKA_CLUSTER_ID", "5L6g3nShT-eMCtK--X86sw")
+
+	for _, command := range []string{"status", "export"} {
+		w.Shell(`"$PROVIDER" ` + command).Exits(1).Says("Correct KAFKA_BOOTSTRAP_SERVERS or KAFKA_CLUSTER_ID")
 	}
 }
 

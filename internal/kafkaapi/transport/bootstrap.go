@@ -24,7 +24,8 @@ func (c *Client) discover(ctx context.Context) (found ClusterInfo, err error) {
 	}
 	if c.opts.ClusterID != "" && found.ID != c.opts.ClusterID {
 		reason := fmt.Sprintf("the bootstrap servers belong to cluster %q, not to cluster %q", found.ID, c.opts.ClusterID)
-		return found, &ConnectError{Found: []string{reason}, Err: ErrWrongCluster, kind: "wrong cluster"}
+		fix := fmt.Sprintf("Correct %s or %s of the provider.", c.opts.SettingName(settingServers), c.opts.SettingName(settingClusterID))
+		return found, &ConnectError{Found: []string{reason}, Err: ErrWrongCluster, kind: "wrong cluster", fix: fix}
 	}
 	for _, b := range found.Brokers {
 		if b.Address == found.via {

@@ -21,6 +21,7 @@ import (
 // Settings that correct several kinds of failed connections, by their attributes of the provider.
 const (
 	settingServers    = "bootstrap_servers"
+	settingClusterID  = "cluster_id"
 	settingTimeout    = "request_timeout"
 	settingCA         = "tls.ca_certificate"
 	settingClientCert = "tls.client_certificate"

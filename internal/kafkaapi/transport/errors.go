@@ -198,7 +198,7 @@ func (e *ConnectError) remedy() string {
 	case errors.Is(e.Err, ErrAuthentication):
 		return strings.TrimSpace(e.fix + " The provider does not retry rejected credentials, because that can lock the account.")
 	case errors.Is(e.Err, ErrWrongCluster):
-		return "Nothing was read or written. Correct bootstrap_servers or cluster_id of the provider."
+		return strings.TrimSpace("Nothing was read or written. " + e.fix)
 	}
 	return cmp.Or(e.fix, "Correct "+settingServers+".")
 }

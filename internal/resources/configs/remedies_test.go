@@ -37,7 +37,7 @@ func TestErrorsHaveASolutionAndNoSecret(t *testing.T) {
 		"not authorized": {refusal(29, "TOPIC_AUTHORIZATION_FAILED", "", `ALTER_CONFIGS on Topic "orders"`), []string{`Grant ALTER_CONFIGS on Topic "orders"`}},
 		"unsupported":    {fmt.Errorf("IncrementalAlterConfigs: %w", kafkaapi.ErrUnsupported), []string{"does not support"}},
 		"hidden":         {&kafkaapi.HiddenValuesError{Entity: orders, Keys: []string{"a"}}, []string{"hidden values of a", "sensitive map"}},
-		"wrong cluster":  {&kafkaapi.ConnectError{Err: kafkaapi.ErrWrongCluster, Found: []string{"cluster y"}}, []string{"cluster y", "cluster_id"}},
+		"wrong cluster":  {&kafkaapi.ConnectError{Err: kafkaapi.ErrWrongCluster, Found: []string{"cluster y"}}, []string{"cluster y", "Nothing was read or written."}},
 		"no connection":  {&kafkaapi.ConnectError{Found: []string{"k:1: refused"}}, []string{"k:1: refused", "bootstrap_servers"}},
 		"broker":         {&kafkaapi.BrokerError{Broker: 2, Live: []int32{1}}, []string{"broker 2", "correct its id"}},
 		"interrupted":    {fmt.Errorf("sending: %w", context.Canceled), []string{"interrupted", "Run it again"}},
