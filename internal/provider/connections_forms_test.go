@@ -3,8 +3,10 @@
 package provider_test
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/certs"
@@ -87,6 +89,14 @@ func (h *secured) connectsWithKeystores(t *testing.T) {
 			"client_certificate": keys, "client_key": keys, "client_key_passphrase": passphrase,
 		}
 		h.works(t, block.With("tls", tls))
+
+		t.Run(format+" in variables", func(t *testing.T) {
+			for name, value := range tls {
+				t.Setenv("KAFKA_TLS_"+strings.ToUpper(name), fmt.Sprint(value))
+			}
+			t.Setenv("KAFKA_TLS_ENABLED", "true")
+			h.works(t, block)
+		})
 
 		for _, name := range []string{"ca_passphrase", "client_key_passphrase"} {
 			for _, wrong := range []any{"canary-wrong", nil} {
