@@ -49,7 +49,7 @@ func warnStale(entity kafkaapi.Entity, broker kafkaapi.EntityConfigs, hidden []s
 		switch {
 		case !isDynamic(c.Source) || !isStale(c):
 		case !entity.Own(c) || slices.Contains(hidden, c.Name):
-			lines = append(lines, "  "+c.Name)
+			lines = append(lines, "  "+display.Name(c.Name))
 		case c.Value == "":
 			lines = append(lines, fmt.Sprintf("  %s: stores %q, uses the default", display.Name(c.Name), c.Synonyms[0].Value))
 		default:
