@@ -61,7 +61,7 @@ func withoutSlashes(pattern, key string) (string, string) {
 }
 
 // ExactGlobs returns patterns that match only these keys, also after Terraform has normalized them (Unicode NFC).
-// No pattern can stand for an empty key.
+// No pattern can stand for an empty key. A character that normalization replaces, such as U+212B, matches any one.
 func ExactGlobs(keys []string) Globs {
 	var globs Globs
 	for _, key := range keys {

@@ -96,7 +96,7 @@
 //  6. If the call has work by now, empty partitions even out the counts (counts.go, only with
 //     NegligibleBytes).
 //  7. If the call has work and knows rates, busy replicas move for a few more copies (ratemoves.go),
-//     and busy partitions get other leaders (rateleaders.go).
+//     and busy partitions get other leaders (rateleaders.go). rates.go has the rates.
 //
 // Steps 2, 3 and 5 each repeat until they find no clearly better result, and none undoes an earlier
 // one. Steps 2 and 3 do not depend on the order of the lists or on demotions. A second call therefore

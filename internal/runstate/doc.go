@@ -10,5 +10,6 @@
 //	owners.go    one owner for each object, and one writer at a time
 //	handover.go  the one rule for an object that one resource destroys and another declares
 //	balance.go   the topics that kafka_cluster_balance and other resources of one configuration both move
+//	copies.go    the disk space that the moves of several resources need together
 //	risks.go     the checks of package riskcheck, and their findings as warnings and errors
 package runstate
