@@ -78,6 +78,15 @@ func (c *BrokerConfigs) of(topic string, own risk.Values) risk.Inheritance {
 	return one
 }
 
+// onItsBrokers leaves out the brokers that have no replica of the topic. All stay if its replicas are not known.
+func onItsBrokers(topic risk.Inheritance, described kafkaapi.TopicDescription) risk.Inheritance {
+	if brokers, _ := brokersOf(described); len(brokers) > 0 {
+		topic.Brokers = maps.Clone(topic.Brokers)
+		maps.DeleteFunc(topic.Brokers, func(id int32, _ risk.Layers) bool { return !slices.Contains(brokers, id) })
+	}
+	return topic
+}
+
 // forEach judges all topics at the same time, so that they share their requests.
 func (c *BrokerConfigs) forEach(topics map[string]risk.Values, judge func(risk.Inheritance) []risk.Finding) []risk.Finding {
 	findings := make([][]risk.Finding, len(topics))
@@ -147,11 +156,7 @@ func inheritedOutage(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Fin
 	topics, _ := f.AllTopicConfigs(ctx)
 	for _, name := range edited {
 		if own, isRead := topics[name]; isRead {
-			topic := c.of(name, own)
-			if brokers, _ := brokersOf(f.AllPartitions(ctx)[name]); len(brokers) > 0 {
-				topic.Brokers = maps.Clone(topic.Brokers)
-				maps.DeleteFunc(topic.Brokers, func(id int32, _ risk.Layers) bool { return !slices.Contains(brokers, id) })
-			}
+			topic := onItsBrokers(c.of(name, own), f.AllPartitions(ctx)[name])
 			findings = append(findings, topic.Outage(risk.Replication{})...)
 		}
 	}

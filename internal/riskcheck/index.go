@@ -40,7 +40,8 @@ func inheritedIndex(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Find
 	topics, reason := f.AllTopicConfigs(ctx) // the reason includes that of the sizes
 	sizes, _ := f.PartitionSizes(ctx)
 	findings := c.forEach(topics, func(topic risk.Inheritance) []risk.Finding {
-		return topic.SmallerIndex(sizedPartitions(f.AllPartitions(ctx)[topic.Topic], sizes[topic.Topic]))
+		described := f.AllPartitions(ctx)[topic.Topic]
+		return onItsBrokers(topic, described).SmallerIndex(sizedPartitions(described, sizes[topic.Topic]))
 	})
 	if reason != "" {
 		findings = append(findings, risk.IndexNotRead(c.object(), "all topics", reason))

@@ -48,6 +48,16 @@ func TestDefaultIndexBelowThatOfStoredRecords(t *testing.T) {
 	}
 }
 
+func TestIndexOfOneBrokerConcernsOnlyItsTopics(t *testing.T) {
+	h := newHarness(t)
+	here, elsewhere := h.Cluster.AssignedTopic(t, []int32{1}), h.Cluster.AssignedTopic(t, []int32{2})
+
+	said := h.Plan(h.Resource(typeName), ofBroker(1, configs{"log.index.size.max.bytes": "2048"})).Diagnostics.String()
+	if !strings.Contains(said, here) || strings.Contains(said, elsewhere) {
+		t.Errorf("%s", said)
+	}
+}
+
 func TestRefreshWarnsOfAValueThatStopsTheStart(t *testing.T) {
 	h := newHarness(t)
 	for _, entity := range []acctest.Entity{acctest.Broker(1), acctest.ClusterDefault} {
