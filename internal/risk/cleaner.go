@@ -154,16 +154,20 @@ func beyondHeap(key string, usual int64) configRule {
 	}}
 }
 
+// mayCompact is true for each broker, because a compacted topic inherits its defaults whatever log.cleanup.policy is.
+func (c ConfigChange) mayCompact() bool {
+	return c.OfBroker || mayInclude(c.will(cleanupPolicy), "compact")
+}
+
 // neverDirtyEnough: the cleaner takes a partition only if its share of new bytes is above the ratio.
 func neverDirtyEnough(c ConfigChange) (Effect, bool) {
 	ratio, _ := configset.Number(c.will(dirtyRatio))
 	lag, hasLag := configset.Integer(c.will(maxCompactionLag))
-	isCompacted := c.OfBroker || mayInclude(c.will(cleanupPolicy), "compact")
 
 	return Effect{
 		Reason: "A ratio of 1 is 100 %, which no partition exceeds, so Kafka never compacts it. Set a lower ratio, such as the " +
 			"default of 0.5, or set " + c.name(maxCompactionLag) + ".",
 		Harmless: true,
 		summary:  compactionMayStop,
-	}, ratio >= 1 && isCompacted && (!hasLag || lag == math.MaxInt64)
+	}, ratio >= 1 && c.mayCompact() && (!hasLag || lag == math.MaxInt64)
 }

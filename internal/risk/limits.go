@@ -59,7 +59,7 @@ var (
 	compactionTime = floor{
 		robust:   segmentTime.robust,
 		weakness: segmentTime.weakness,
-		applies:  func(c ConfigChange) bool { return mayInclude(c.will(cleanupPolicy), "compact") },
+		applies:  ConfigChange.mayCompact,
 	}
 
 	// Java's producer of Kafka 3.9 splits a rejected batch into batches of the same size, until its records time out.

@@ -68,6 +68,8 @@ func TestMistypedValuesOfBrokers(t *testing.T) {
 
 		{"", cleanerBackoff + "=0", "note", "processor"},
 		{"", cleanerBackoff + "=15000000", "note", "compacts nothing"},
+		{"log.cleanup.policy=delete", brokerMaxLag + "=50", "note", "milliseconds"},
+		{"log.cleanup.policy=delete", brokerMaxLag + "=86400000", "", ""},
 		{"", "log.cleaner.min.cleanable.ratio=1", "note", "never compacts"},
 		{brokerMaxLag + "=86400000", "log.cleaner.min.cleanable.ratio=1", "", ""},
 
