@@ -17,11 +17,19 @@ type exception struct {
 	reason string
 }
 
-var exceptions = []exception{
-	{
+func exceptions(t *testing.T) []exception {
+	t.Helper()
+	all := []exception{{
 		regexp.MustCompile(`min\.compaction\.lag\.ms=\d{5,}$|log\.cleaner\.backoff\.ms=\d{5,6}$`),
 		"it delays compaction as it says, and the probe does not wait so long",
-	},
+	}}
+	if startsBeforeItsConfigs(t) {
+		all = append(all, exception{
+			regexp.MustCompile(`^broker (log\.index\.size\.max\.bytes=\d{2,5}|listeners=.*EXTERNAL://\{busy\})$`),
+			"this version starts without the value, but the broker exits after an upgrade to 4.4",
+		})
+	}
+	return all
 }
 
 // verdict is what a plan says about the harm of a value.
@@ -75,13 +83,14 @@ func compareWithPlan(t *testing.T, cluster *testbed.Cluster, s *subject, values 
 func judge(t *testing.T, v value, outcome result, said verdict, messages acctest.Diagnostics) {
 	t.Helper()
 	differs := outcome.Stage == harmful && said == silent || outcome.Stage == harmless && said == risky
-	i := slices.IndexFunc(exceptions, func(e exception) bool { return e.values.MatchString(v.String()) })
+	excepted := exceptions(t)
+	i := slices.IndexFunc(excepted, func(e exception) bool { return e.values.MatchString(v.String()) })
 
 	switch {
 	case differs && i < 0:
 		t.Errorf("%s is %s, and the plan has %s. %s\n%s", v, outcome.Stage, said, outcome.Harm, messages)
 	case differs:
-		t.Logf("%s is an exception: %s", v, exceptions[i].reason)
+		t.Logf("%s is an exception: %s", v, excepted[i].reason)
 	case said != silent:
 		t.Logf("%s is %s, and the plan has %s.", v, outcome.Stage, said)
 	}

@@ -13,6 +13,7 @@ import (
 // Messages say that a broker does not start with these values. The sweep does not show that for all, because it ends
 // with the first harm.
 func TestRecoveryOfABrokerThatDoesNotStart(t *testing.T) {
+	t.Parallel()
 	_, subjects := startSubjects(t, 1)
 
 	for _, v := range []value{
@@ -22,6 +23,9 @@ func TestRecoveryOfABrokerThatDoesNotStart(t *testing.T) {
 		{false, "max.connections.per.ip.overrides", "missing.invalid:100"},
 		{false, "listeners", "INTERNAL://{internal},EXTERNAL://missing.invalid:{port}"},
 	} {
+		if !v.ofTopic && startsBeforeItsConfigs(t) {
+			continue
+		}
 		if err := subjects[0].breakAndRecover(t.Context(), v); err != nil {
 			t.Fatalf("%s: %v", v, err)
 		}
@@ -37,7 +41,7 @@ func (s *subject) breakAndRecover(ctx context.Context, v value) error {
 		return err
 	}
 	if err := s.restart(ctx); !errors.Is(err, errNoStart) {
-		return fmt.Errorf("the broker does not exit at its start: %w", err)
+		return errors.Join(errors.New("the broker does not exit at its start"), err)
 	}
 
 	// These are the steps of the guide to troubleshooting.

@@ -15,8 +15,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
-// search gives each value a final result. A restart takes far more time than a probe, so only values with which a
-// running broker works get one, in larger batches.
+// search gives each value a final result. A running broker gets each one alone, so that no other hides its harm.
+// A restart takes far more time, so only values that pass get one, in batches.
 func search(ctx context.Context, subjects []*subject, values []value, found *results) error {
 	for _, v := range found.at(untried, values) {
 		outcome, err := subjects[0].validate(ctx, v)
@@ -28,12 +28,11 @@ func search(ctx context.Context, subjects []*subject, values []value, found *res
 		}
 	}
 
-	running := &pass{found: found, batchSize: 16, passed: runs, waiting: found.at(accepted, values)}
-	running.end(found.at(harmful, values)) // those of an earlier run
+	running := &pass{found: found, batchSize: 1, passed: runs, waiting: found.at(accepted, values)}
 	if err := running.run(ctx, subjects); err != nil {
 		return err
 	}
-	restarted := &pass{found: found, batchSize: 100, passed: harmless, waiting: found.at(runs, values)}
+	restarted := &pass{found: found, batchSize: 30, passed: harmless, waiting: found.at(runs, values)}
 	return restarted.run(ctx, subjects)
 }
 
@@ -48,7 +47,7 @@ type pass struct {
 	waiting []value
 	// busy has the configs of the batches in progress. Their other values wait, so that a config is bisected only once.
 	busy []string
-	// guilty has the configs with a harmful value. Without a restart, their other values are tried alone.
+	// guilty has the configs with a harmful value. A bisection suspects them first.
 	guilty []string
 }
 
@@ -91,12 +90,6 @@ func (p *pass) end(batch []value) {
 func (p *pass) next() (batch []value, waiting int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-
-	if i := slices.IndexFunc(p.waiting, p.isGuilty); i >= 0 && p.passed == runs {
-		batch = []value{p.waiting[i]}
-		p.waiting = slices.Delete(p.waiting, i, i+1)
-		return batch, len(p.waiting)
-	}
 
 	p.waiting = slices.DeleteFunc(p.waiting, func(v value) bool {
 		if len(batch) == p.batchSize || slices.Contains(p.busy, v.config()) || len(batch) > 0 && v.ofTopic != batch[0].ofTopic {

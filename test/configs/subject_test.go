@@ -155,7 +155,7 @@ func (s *subject) try(ctx context.Context, batch []value, withRestart bool) (str
 func (s *subject) expose(ctx context.Context, batch []value, withRestart bool) error {
 	target := s.entity(batch[0].ofTopic)
 	set, reset := s.configsOf(batch)
-	if err := s.alterAsUser(ctx, "setting the value", target, set); err != nil {
+	if err := s.set(ctx, target, set); err != nil {
 		return err
 	}
 
@@ -184,6 +184,20 @@ func (s *subject) expose(ctx context.Context, batch []value, withRestart bool) e
 		s.adaptPatience(began)
 	}
 	return err
+}
+
+// set restarts a broker that rejects values which were valid. Kafka 4.4 still validates against a listener that an
+// earlier trial has removed.
+func (s *subject) set(ctx context.Context, target entity, configs map[string]*string) error {
+	err := s.alterAsUser(ctx, "setting the value", target, configs)
+	if !isRejection(err) {
+		return err
+	}
+
+	if err := s.restart(ctx); err != nil {
+		return err
+	}
+	return s.alterAsUser(ctx, "setting the value", target, configs)
 }
 
 func (s *subject) adaptPatience(began time.Time) {

@@ -15,6 +15,7 @@ package configs_test
 
 import (
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -36,7 +37,7 @@ const (
 // properties make the brokers react soon, and keep them from deleting records.
 var properties = map[string]string{
 	"broker.heartbeat.interval.ms":          "1000",
-	"broker.session.timeout.ms":             "15000",
+	"broker.session.timeout.ms":             "6000", // a restarted broker waits for the end of its former session
 	"metadata.log.max.snapshot.interval.ms": "2000",
 	"replica.fetch.backoff.ms":              "100",
 	"replica.fetch.wait.max.ms":             "250",
@@ -48,6 +49,7 @@ var properties = map[string]string{
 }
 
 func TestSweep(t *testing.T) {
+	t.Parallel()
 	cluster, subjects := startSubjects(t, 3)
 	values := valuesToTry(t, subjects[0])
 	found := loadResults(t, os.Getenv(envResults))
@@ -58,8 +60,8 @@ func TestSweep(t *testing.T) {
 	compareWithPlan(t, cluster, subjects[0], values, found)
 }
 
-// startSubjects starts a cluster. Broker 1 is the controller and has the second replicas. The others get the values.
-func startSubjects(t *testing.T, count int) (*testbed.Cluster, []*subject) {
+// kafkaVersion skips the test unless it was asked for.
+func kafkaVersion(t *testing.T) string {
 	t.Helper()
 	version := os.Getenv(envVersion)
 	switch version {
@@ -68,6 +70,20 @@ func startSubjects(t *testing.T, count int) (*testbed.Cluster, []*subject) {
 	case "1":
 		version = testbed.DefaultVersion
 	}
+	return version
+}
+
+// startsBeforeItsConfigs reports whether a broker loads its logs and opens its listeners before it reads its dynamic
+// configs. Those of topics still count.
+func startsBeforeItsConfigs(t *testing.T) bool {
+	t.Helper()
+	return strings.HasPrefix(kafkaVersion(t), "3.")
+}
+
+// startSubjects starts a cluster. Broker 1 is the controller and has the second replicas. The others get the values.
+func startSubjects(t *testing.T, count int) (*testbed.Cluster, []*subject) {
+	t.Helper()
+	version := kafkaVersion(t)
 	requireSmallVolume(t)
 
 	cluster := testbed.Own(t, testbed.Options{Version: version, Brokers: 2, ServerProperties: properties})
