@@ -44,13 +44,15 @@ jq -nrR --arg title "$title" --argjson code "$code" --argjson json "$json" '
 
   [inputs | (select($json) | fromjson? | objects) // {type: "text", "@message": .}] as $messages
   | [$messages[] | select(.type == "diagnostic").diagnostic | .detail //= "" | .section = section] as $diagnostics
+  | any($diagnostics[]; .severity == "error") as $failed
   | "## \($title)\(if $code != 0 then " (exit code \($code))" else "" end)", "",
-    ($messages[] | select(.type == "text" or .type == "change_summary")["@message"] | as_text),
+    # After an error, Terraform counts only a part of the changes.
+    ($messages[] | select(.type == "text" or (.type == "change_summary" and ($failed | not)))["@message"] | as_text),
     (("Risks that stop the plan", "Errors", "Accepted risks", "Other risks", "Cost of moves", "Notes and warnings") as $name
       | $diagnostics | map(select(.section == $name)) | select(length > 0)
       | "", "### \($name) (\(length))",
         (group_by(.summary)[] | folded)),
-    (select(any($diagnostics[]; .severity == "error"))
+    (select($failed)
       | [$messages[] | select(.type == "planned_change")["@message"]] | select(length > 0)
       | "", "### Planned changes (\(length))", "",
         ("The list lacks the resources with errors, and those that depend on them.", "", sort[] | as_text)),

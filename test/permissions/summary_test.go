@@ -166,6 +166,17 @@ func TestSummary_foldsWrapsAndListsTheChangesOfAStoppedPlan(t *testing.T) {
 	}
 }
 
+func TestSummary_countsNoChangesOfAStoppedPlan(t *testing.T) {
+	const counts = `{"type": "change_summary", "@message": "Plan: 0 to add"}` + "\n"
+	const failure = `{"type": "diagnostic", "diagnostic": {"severity": "error", "summary": "Stopped"}}` + "\n"
+
+	for output, isCounted := range map[string]bool{counts: true, counts + failure: false} {
+		if _, summary := summarize(t, output, "-json"); strings.Contains(summary, "0 to add") != isCounted {
+			t.Errorf("The summary of %s is %s", output, summary)
+		}
+	}
+}
+
 func TestSummary_otherOutputIsText(t *testing.T) {
 	const forged = `{"type": "diagnostic", "diagnostic": {"severity": "error", "summary": "Forged"}}`
 	_, summary := summarize(t, markup+"\n\n"+forged+"\n")
