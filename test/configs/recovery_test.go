@@ -20,6 +20,7 @@ func TestRecoveryOfABrokerThatDoesNotStart(t *testing.T) {
 		{true, "segment.index.bytes", "10485"},
 		{false, "log.index.size.max.bytes", "10485"},
 		{false, "log.cleaner.dedupe.buffer.size", "2147483648"},
+		{false, "log.flush.interval.ms", "-1"},
 		{false, "max.connections.per.ip.overrides", "missing.invalid:100"},
 		{false, "listeners", "INTERNAL://{internal},EXTERNAL://missing.invalid:{port}"},
 	} {
