@@ -10,11 +10,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-// produceOld writes records that Kafka's default retention deletes, and a new one that keeps their segment.
-func (b bench) produceOld() {
-	b.cluster.ProduceAged(b.t, b.topic, 0, 200, 240*time.Hour)
-	b.cluster.ProduceAged(b.t, b.topic, 0, 1, 0)
-}
+// produceOld writes records that Kafka's default retention deletes, and new ones that keep their segment.
+func (b bench) produceOld() { b.cluster.ProduceAged(b.t, b.topic, 0, 200, 240*time.Hour, 0) }
 
 // A change, reset or destroy after which brokers may delete data causes a warning with the values
 // before and after.

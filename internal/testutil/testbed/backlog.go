@@ -13,24 +13,32 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// ProduceAged writes small records with keys to a partition. Their timestamps have this age.
-func (c *Cluster) ProduceAged(t testing.TB, topic string, partition int32, count int, age time.Duration) {
+// ProduceAged writes count small records with keys to a partition, for each age of timestamps. Up to 1 MB are one batch,
+// which retention keeps as long as its newest record.
+func (c *Cluster) ProduceAged(t testing.TB, topic string, partition int32, count int, ages ...time.Duration) {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ManualFlushing())
 	if err != nil {
 		t.Fatalf("Make a producer: %v", err)
 	}
 	defer client.Close()
 
 	var records []*kgo.Record
-	for i := range count {
-		text := []byte(strconv.Itoa(i))
-		records = append(records, &kgo.Record{Topic: topic, Partition: partition, Key: text, Value: text, Timestamp: time.Now().Add(-age)})
+	for _, age := range ages {
+		for i := range count {
+			text := []byte(strconv.Itoa(i))
+			records = append(records, &kgo.Record{Topic: topic, Partition: partition, Key: text, Value: text, Timestamp: time.Now().Add(-age)})
+		}
 	}
 
 	ctx, cancel := context.WithTimeout(t.Context(), produceTimeout)
 	defer cancel()
-	if err := client.ProduceSync(ctx, records...).FirstErr(); err != nil {
+	written := kgo.AbortingFirstErrPromise(client)
+	for _, record := range records {
+		client.Produce(ctx, record, written.Promise())
+	}
+	if err := errors.Join(client.Flush(ctx), written.Err()); err != nil {
 		t.Fatalf("Write to topic %q: %v", topic, err)
 	}
 }
