@@ -192,7 +192,7 @@ func (b *balancer) find(m move) (slotRef, bool) {
 	}
 	for _, ref := range candidates {
 		p := &b.partitions[ref.partition]
-		if p.slots[ref.slot] == m.from && p.allowed[m.to] && b.destinations(p, ref.slot)[m.to] {
+		if p.slots[ref.slot] == m.from && p.allowed[m.to] && b.mayMove(p, b.countRacks(p), m.from, m.to) {
 			return ref, true
 		}
 	}
@@ -202,21 +202,21 @@ func (b *balancer) find(m move) (slotRef, bool) {
 // countRacks returns the number of replicas of the partition in each rack.
 func (b *balancer) countRacks(p *partition) []int {
 	perRack := make([]int, b.c.racks)
-	for broker := range p.brokers.members() {
+	for _, broker := range p.fixed {
 		perRack[b.rack[broker]]++
+	}
+	for _, broker := range p.slots {
+		if broker >= 0 {
+			perRack[b.rack[broker]]++
+		}
 	}
 	return perRack
 }
 
-// destinations returns the brokers that the slot may move to. They have no replica of the partition,
-// and are in the same rack or in one with fewer of its replicas.
-func (b *balancer) destinations(p *partition, slot int) set {
-	perRack, from := b.countRacks(p), b.rack[p.slots[slot]]
-	free := make(set, len(b.rack))
-	for t, rack := range b.rack {
-		free[t] = p.allowed[t] && !p.brokers[t] && (rack == from || perRack[rack] < perRack[from])
-	}
-	return free
+// mayMove reports whether a slot of the partition may move between two brokers. The second has no replica of the
+// partition, and is in the same rack or in one with fewer of its replicas. perRack is the result of countRacks.
+func (b *balancer) mayMove(p *partition, perRack []int, from, to int) bool {
+	return p.allowed[to] && !p.brokers[to] && (b.rack[to] == b.rack[from] || perRack[b.rack[to]] < perRack[b.rack[from]])
 }
 
 // register makes the slots of the partition available for moves.
@@ -226,8 +226,8 @@ func (b *balancer) register(i int) {
 	for s, from := range p.slots {
 		p.places = append(p.places, len(b.at[from]))
 		b.at[from] = append(b.at[from], slotRef{i, s})
-		b.addLinks(p, s, 1)
 	}
+	b.addLinks(p, 1)
 }
 
 // unregister takes the slots of the partition out again. A partition must not be registered while
@@ -239,15 +239,20 @@ func (b *balancer) unregister(i int) {
 		last := list[len(list)-1]
 		list[p.places[s]], b.partitions[last.partition].places[last.slot] = last, p.places[s]
 		b.at[from] = list[:len(list)-1]
-		b.addLinks(p, s, -1)
 	}
+	b.addLinks(p, -1)
 }
 
-// addLinks adds n to the number of links of the slot's broker to each of the slot's destinations.
-func (b *balancer) addLinks(p *partition, slot int, n int32) {
-	links := b.links[p.slots[slot]]
-	for to := range b.destinations(p, slot).members() {
-		links[to] += n
+// addLinks adds n to the links from the broker of each slot to the brokers that the slot may move to.
+func (b *balancer) addLinks(p *partition, n int32) {
+	perRack := b.countRacks(p)
+	for _, from := range p.slots {
+		links := b.links[from]
+		for to := range links {
+			if b.mayMove(p, perRack, from, to) {
+				links[to] += n
+			}
+		}
 	}
 }
 

@@ -33,11 +33,14 @@ type candidate struct{ slot, broker int }
 // can have. It returns the slot.
 func (b *balancer) placeByRank(i int, keys []uint64) int {
 	p := &b.partitions[i]
-	var candidates []candidate
+	perRack := b.countRacks(p)
+	candidates := make([]candidate, 0, len(b.load))
 	for s, at := range p.slots {
 		candidates = append(candidates, candidate{s, at})
-		for t := range b.destinations(p, s).members() {
-			candidates = append(candidates, candidate{s, t})
+		for to := range b.load {
+			if b.mayMove(p, perRack, at, to) {
+				candidates = append(candidates, candidate{s, to})
+			}
 		}
 	}
 	for {
@@ -71,17 +74,17 @@ const (
 // to another, so that the brokers stay balanced. after is nil if that is impossible, and has one
 // broker if nothing else has to move.
 func (b *balancer) exchange(at, to int) (before, after []int) {
-	back := b.search(b.lessLoaded(at, b.load[at]))
+	back := b.search(b.lessLoaded(at, b.load[at]), to)
 	if back[to] != unreached {
 		return nil, follow(back, to)
 	}
-	toAt, source := b.search([]int{at}), at // the most loaded broker whose slots can move to at, directly or through others
+	toAt, source := b.search([]int{at}, everyBroker), at // the most loaded broker whose slots can move to at, directly or through others
 	for i, next := range toAt {
 		if next != unreached && b.load[i] > b.load[source] {
 			source = i
 		}
 	}
-	if back = b.search(b.lessLoaded(at, b.load[source])); back[to] != unreached {
+	if back = b.search(b.lessLoaded(at, b.load[source]), to); back[to] != unreached {
 		return follow(toAt, source), follow(back, to)
 	}
 	return nil, nil
@@ -98,14 +101,21 @@ func (b *balancer) lessLoaded(at, load int) []int {
 	return brokers
 }
 
-// search follows the links backwards from the goals. For each broker it returns the next one on a
-// shortest chain to a goal, the constant goal for a goal itself, or unreached.
-func (b *balancer) search(goals []int) []int {
+// everyBroker lets a search go on as long as it reaches brokers.
+const everyBroker = -1
+
+// search follows the links backwards from the goals, until it has reached the wanted broker. For each broker it
+// returns the next one on a shortest chain to a goal, the constant goal for a goal itself, or unreached.
+func (b *balancer) search(goals []int, wanted int) []int {
 	next := slices.Repeat([]int{unreached}, len(b.load))
 	for _, g := range goals {
 		next[g] = goal
 	}
 	for queue := goals; len(queue) > 0; queue = queue[1:] {
+		if wanted != everyBroker && next[wanted] != unreached {
+			break
+		}
+
 		to := queue[0]
 		for from, links := range b.links {
 			if links[to] > 0 && next[from] == unreached {
