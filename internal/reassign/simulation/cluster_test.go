@@ -298,6 +298,10 @@ func (c *cluster) awaitsAll(adding, removing []int32) bool {
 }
 
 func (c *cluster) canComplete(p *partition) bool {
+	if len(p.adding)+len(p.removing) == 0 {
+		return true // Kafka applies a new order at once, whichever replicas are in sync.
+	}
+
 	target := p.target()
 	lagging := placement.Added(p.inSync, target)
 	if c.awaitsAll(p.adding, p.removing) {
