@@ -4,7 +4,6 @@ package docs_test
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,19 +12,10 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 )
 
-func readPage(t *testing.T, name string) string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
 // The names are those that Kafka's StreamsResetter takes for internal topics of an application.
 func TestExamplesExcludeAllTopicsOfKafkaStreams(t *testing.T) {
 	for _, page := range []string{"examples/ci/github-actions.yml", "examples/ci/gitlab-ci.yml", "docs/guides/import-existing-topics.md"} {
-		options := regexp.MustCompile(`-exclude-regex '(.+?)'`).FindAllStringSubmatch(readPage(t, page), -1)
+		options := regexp.MustCompile(`-exclude-regex '(.+?)'`).FindAllStringSubmatch(pageText(t, page), -1)
 
 		for topic, want := range map[string]bool{
 			"shop-counts-changelog":                                          true,
@@ -56,7 +46,7 @@ func TestAccAtlantisPlansItsWorkspace(t *testing.T) {
 	// The search for secrets expects only files with such a name.
 	defer func() { _ = os.RemoveAll(w.Path("terraform.tfstate.d")) }()
 
-	steps := regexp.MustCompile(`(?m)^ +- run: (.+)$`).FindAllStringSubmatch(readPage(t, "examples/ci/atlantis-repos.yaml"), -1)
+	steps := regexp.MustCompile(`(?m)^ +- run: (.+)$`).FindAllStringSubmatch(pageText(t, "examples/ci/atlantis-repos.yaml"), -1)
 	for _, workspace := range []string{"staging", "default"} {
 		w.Setenv("WORKSPACE", workspace)
 

@@ -24,19 +24,15 @@ func (c *Cluster) ProduceAged(t testing.TB, topic string, partition int32, count
 	}
 	defer client.Close()
 
-	var records []*kgo.Record
-	for _, age := range ages {
-		for i := range count {
-			text := []byte(strconv.Itoa(i))
-			records = append(records, &kgo.Record{Topic: topic, Partition: partition, Key: text, Value: text, Timestamp: time.Now().Add(-age)})
-		}
-	}
-
 	ctx, cancel := context.WithTimeout(t.Context(), produceTimeout)
 	defer cancel()
 	written := kgo.AbortingFirstErrPromise(client)
-	for _, record := range records {
-		client.Produce(ctx, record, written.Promise())
+	for _, age := range ages {
+		for i := range count {
+			text := []byte(strconv.Itoa(i))
+			record := &kgo.Record{Topic: topic, Partition: partition, Key: text, Value: text, Timestamp: time.Now().Add(-age)}
+			client.Produce(ctx, record, written.Promise())
+		}
 	}
 	if err := errors.Join(client.Flush(ctx), written.Err()); err != nil {
 		t.Fatalf("Write to topic %q: %v", topic, err)
