@@ -213,8 +213,8 @@ func (b *balancer) countRacks(p *partition) []int {
 	return perRack
 }
 
-// mayMove reports whether a slot of the partition may move between two brokers. The second has no replica of the
-// partition, and is in the same rack or in one with fewer of its replicas. perRack is the result of countRacks.
+// mayMove reports whether a slot of the partition may move between two brokers. The second must be allowed, have no
+// replica of the partition, and be in the same rack or in one with fewer of its replicas. perRack is from countRacks.
 func (b *balancer) mayMove(p *partition, perRack []int, from, to int) bool {
 	return p.allowed[to] && !p.brokers[to] && (b.rack[to] == b.rack[from] || perRack[b.rack[to]] < perRack[b.rack[from]])
 }

@@ -104,8 +104,9 @@ func (b *balancer) lessLoaded(at, load int) []int {
 // everyBroker lets a search go on as long as it reaches brokers.
 const everyBroker = -1
 
-// search follows the links backwards from the goals, until it has reached the wanted broker. For each broker it
-// returns the next one on a shortest chain to a goal, the constant goal for a goal itself, or unreached.
+// search follows the links backwards from the goals. For each broker it returns the next one on a
+// shortest chain to a goal, the constant goal for a goal itself, or unreached. It stops at the wanted
+// broker, so brokers that are farther from the goals can stay unreached.
 func (b *balancer) search(goals []int, wanted int) []int {
 	next := slices.Repeat([]int{unreached}, len(b.load))
 	for _, g := range goals {
