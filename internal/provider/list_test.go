@@ -3,10 +3,10 @@
 package provider_test
 
 import (
-	"context"
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -101,11 +101,10 @@ func TestTopicDeletedDuringAListIsLeftOut(t *testing.T) {
 		h.Cluster.CreateTopic(t, name, 1, 1, nil)
 	}
 	w := h.Walk()
+	var once sync.Once
 	h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
 		if metadata, ok := q.Body.(*kmsg.MetadataRequest); ok && len(metadata.Topics) == 3 {
-			if _, err := h.Cluster.Admin(t).DeleteTopics(context.WithoutCancel(t.Context()), prefix+"-2"); err != nil {
-				t.Error(err)
-			}
+			once.Do(func() { h.Cluster.DeleteTopic(t, prefix+"-2") })
 		}
 		return testbed.Forward()
 	})
