@@ -201,7 +201,7 @@ func startConsumer(h harness, topic string, options ...kgo.Opt) (expect func(n i
 
 func (h harness) newClient(options ...kgo.Opt) *kgo.Client {
 	h.t.Helper()
-	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(h.Cluster.BootstrapServers()...), kgo.MetadataMinAge(100*time.Millisecond))...)
+	client, err := h.Cluster.NewClient(append(options, kgo.MetadataMinAge(100*time.Millisecond))...)
 	if err != nil {
 		h.t.Fatal(err)
 	}

@@ -64,7 +64,7 @@ func TestMembersOfEachProtocolCountWithoutACommit(t *testing.T) {
 		{kgo.ConsumerGroup(topic + "classic-streams"), kgo.DisableAutoCommit(), kgo.Balancers(streamsBalancer{kgo.RangeBalancer()})},
 		{kgo.ShareGroup(topic + "share")},
 	} {
-		consumer, err := kgo.NewClient(append(options, kgo.SeedBrokers(cluster.BootstrapServers()...), kgo.ConsumeTopics(topic))...)
+		consumer, err := cluster.NewClient(append(options, kgo.ConsumeTopics(topic))...)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -100,7 +100,7 @@ func TestDefaultMinInSyncNamesTheTopicsThatInheritIt(t *testing.T) {
 // checkMinInSyncAboveThoseInSync needs a topic with three replicas, of which one is down.
 func checkMinInSyncAboveThoseInSync(t *testing.T, h *acctest.Harness, topic string) {
 	t.Helper()
-	producer, err := kgo.NewClient(kgo.SeedBrokers(h.Cluster.BootstrapServers()[0]), kgo.DisableIdempotentWrite(), kgo.RecordRetries(0))
+	producer, err := h.Cluster.NewClient(kgo.DisableIdempotentWrite(), kgo.RecordRetries(0))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -99,7 +99,7 @@ func followGuides(t *testing.T, w *cli.Workspace, cluster *testbed.Cluster) {
 // startConsumer reads a topic in a group, and counts the small records, which are those of the running producer. It
 // returns when the group has made Kafka create its internal topic.
 func (h harness) startConsumer(topic string) *atomic.Int64 {
-	client, err := kgo.NewClient(kgo.SeedBrokers(h.Cluster.BootstrapServers()...), kgo.ConsumeTopics(topic), kgo.ConsumerGroup("billing"))
+	client, err := h.Cluster.NewClient(kgo.ConsumeTopics(topic), kgo.ConsumerGroup("billing"))
 	if err != nil {
 		h.t.Fatal(err)
 	}

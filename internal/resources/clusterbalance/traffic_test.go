@@ -48,7 +48,7 @@ func TestBalanceEvensOutTraffic(t *testing.T) {
 
 // startTraffic writes so many small records to each partition of the topics, again and again.
 func (h harness) startTraffic(weights map[string]int) (stop func()) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(h.Cluster.BootstrapServers()...), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+	client, err := h.Cluster.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()))
 	if err != nil {
 		h.t.Fatal(err)

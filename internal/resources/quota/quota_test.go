@@ -405,7 +405,7 @@ func TestProducerIsThrottled(t *testing.T) {
 	topic := h.Cluster.UniqueTopic(t, 1, 1)
 	r := h.Create(kafkaQuota, declare(values{"client_id": t.Name()}, values{"producer_byte_rate": 1000}))
 	seen := &throttled{}
-	client, err := kgo.NewClient(kgo.SeedBrokers(h.Cluster.BootstrapServers()...), kgo.ClientID(t.Name()), kgo.DefaultProduceTopic(topic),
+	client, err := h.Cluster.NewClient(kgo.ClientID(t.Name()), kgo.DefaultProduceTopic(topic),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.WithHooks(seen))
 	if err != nil {
 		t.Fatal(err)

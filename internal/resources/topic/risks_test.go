@@ -50,7 +50,7 @@ func (u inUse) plan(attribute string, value any) *acctest.Plan {
 
 func (u inUse) client(t *testing.T, options ...kgo.Opt) *kgo.Client {
 	t.Helper()
-	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(u.Cluster.BootstrapServers()...))...)
+	client, err := u.Cluster.NewClient(options...)
 	if err != nil {
 		t.Fatal(err)
 	}

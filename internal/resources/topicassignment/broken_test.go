@@ -245,7 +245,7 @@ func TestErrorExplainsAThrottleBelowTheProduceRate(t *testing.T) {
 
 // produceSlowly writes half a megabyte per second to partition 0 until the context ends.
 func (b bench) produceSlowly(ctx context.Context, topic string) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(b.cluster.BootstrapServers()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	client, err := b.cluster.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	if err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ func TestCopyThatStopsProducersIsAWarning(t *testing.T) {
 // produceOnce writes a record with acks=all to partition 0 and does not try again.
 func (b bench) produceOnce(topic string) error {
 	b.t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(b.cluster.BootstrapServers()...), kgo.DisableIdempotentWrite(), kgo.RecordRetries(0))
+	client, err := b.cluster.NewClient(kgo.DisableIdempotentWrite(), kgo.RecordRetries(0))
 	if err != nil {
 		b.t.Fatal(err)
 	}

@@ -85,7 +85,7 @@ func (b bench) fill(topic string, partitions int) {
 
 func (b bench) fillPartition(topic string, p int32) {
 	b.t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(b.cluster.BootstrapServers()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()))
+	client, err := b.cluster.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()))
 	if err != nil {
 		b.t.Fatal(err)
 	}

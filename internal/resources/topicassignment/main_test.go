@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -21,7 +20,7 @@ var own = testbed.PackageCluster{Options: testbed.Options{Brokers: 5}, Prepare: 
 // limitThrottled gives every broker a rate that is too low to copy a few megabytes during a test.
 // It applies only to topics that hold has throttled.
 func limitThrottled(c *testbed.Cluster) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...))
+	client, err := c.NewClient()
 	if err != nil {
 		return err
 	}

@@ -144,7 +144,7 @@ func TestImportErrorNamesTheCause(t *testing.T) {
 // Changed configs and a destroy keep the topic and its records.
 func TestConfigChangesKeepTheRecords(t *testing.T) {
 	b := newBench(t, nil)
-	client, err := kgo.NewClient(kgo.SeedBrokers(b.cluster.BootstrapServers()...), kgo.ConsumeTopics(b.topic))
+	client, err := b.cluster.NewClient(kgo.ConsumeTopics(b.topic))
 	if err != nil {
 		t.Fatal(err)
 	}

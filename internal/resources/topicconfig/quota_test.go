@@ -77,7 +77,7 @@ func limit(t *testing.T, cluster *testbed.Cluster, clientID string) {
 			t.Errorf("Remove the quota: %v", err)
 		}
 	})
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.BootstrapServers()...), kgo.ClientID(clientID))
+	client, err := cluster.NewClient(kgo.ClientID(clientID))
 	if err != nil {
 		t.Fatal(err)
 	}

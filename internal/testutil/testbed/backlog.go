@@ -17,7 +17,7 @@ import (
 // which retention keeps as long as its newest record.
 func (c *Cluster) ProduceAged(t testing.TB, topic string, partition int32, count int, ages ...time.Duration) {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+	client, err := c.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ManualFlushing())
 	if err != nil {
 		t.Fatalf("Make a producer: %v", err)

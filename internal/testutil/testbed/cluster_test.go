@@ -198,6 +198,7 @@ func TestOldVersionSeparateControllerProxied(t *testing.T) {
 	t.Run("disconnect", func(t *testing.T) { checkDisconnect(ctx, t, c) })
 	t.Run("kafka's own tool", func(t *testing.T) { checkTool(ctx, t, c) })
 	t.Run("racks", func(t *testing.T) { checkRacks(ctx, t, c) })
+	t.Run("stopped broker", func(t *testing.T) { checkClientLeavesStoppedBroker(t, c) })
 }
 
 // checkVersion checks the version in the server log.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -207,7 +206,7 @@ func (c *Cluster) WaitBrokers(ctx context.Context) error {
 
 // ActiveController returns the node that leads the metadata quorum of KRaft.
 func (c *Cluster) ActiveController(ctx context.Context) (int, error) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...))
+	client, err := c.NewClient()
 	if err != nil {
 		return 0, err
 	}

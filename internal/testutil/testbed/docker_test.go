@@ -51,5 +51,6 @@ func TestAccContainersStopStartAndAreRemoved(t *testing.T) {
 
 	expectContainers("Stop", c.Stop(t.Context(), 2), 2)
 	expectContainers("Restart", c.Restart(t.Context(), 2), 3)
+	checkClientLeavesStoppedBroker(t, c)
 	expectContainers("Close", c.Close(), 0)
 }

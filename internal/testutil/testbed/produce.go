@@ -25,8 +25,8 @@ func (c *Cluster) Produce(t testing.TB, topic string, partitions int32, bytesPer
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), produceTimeout)
 	defer cancel()
-	client, err := kgo.NewClient(
-		kgo.SeedBrokers(c.BootstrapServers()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()),
+	client, err := c.NewClient(
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.MaxBufferedBytes(64<<20),
 	)
 	if err != nil {

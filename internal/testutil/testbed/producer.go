@@ -38,7 +38,7 @@ type position struct {
 // the test. It returns when each of them has an acknowledged record.
 func (c *Cluster) StartProducer(t testing.TB, topic string, partitions int32) *Producer {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...), kgo.DefaultProduceTopic(topic),
+	client, err := c.NewClient(kgo.DefaultProduceTopic(topic),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.DisableIdempotentWrite(), kgo.MetadataMinAge(time.Second))
 	if err != nil {
@@ -90,7 +90,7 @@ func (p *Producer) write(ctx context.Context, client *kgo.Client, partition int3
 func (p *Producer) ExpectNoLoss(t testing.TB) int {
 	t.Helper()
 	p.stop()
-	client, err := kgo.NewClient(kgo.SeedBrokers(p.cluster.BootstrapServers()...), kgo.ConsumeTopics(p.topic))
+	client, err := p.cluster.NewClient(kgo.ConsumeTopics(p.topic))
 	if err != nil {
 		t.Fatalf("Make a consumer: %v", err)
 	}

@@ -41,7 +41,7 @@ func (c *Cluster) addKeptScramUser(ctx context.Context) error {
 
 // upsertScramUsers gives each user a credential of each mechanism. users has the passwords by name.
 func (c *Cluster) upsertScramUsers(ctx context.Context, users map[string]string, mechanisms []string) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.BootstrapServers()...))
+	client, err := c.NewClient()
 	if err != nil {
 		return err
 	}
