@@ -50,10 +50,7 @@ func (b bench) showsLists(topic, leaders, followers string) {
 	b.t.Helper()
 	want := map[string]string{leaderList: leaders, followerList: followers}
 	maps.DeleteFunc(want, func(_, text string) bool { return text == "" })
-	for _, broker := range b.cluster.Brokers() {
-		if broker.Pid == 0 {
-			continue
-		}
+	for _, broker := range b.cluster.RunningBrokers() {
 		b.waitFor(fmt.Sprintf("broker %d to show %v", broker.ID, want), func() error {
 			request := kmsg.NewPtrDescribeConfigsRequest()
 			resource := kmsg.NewDescribeConfigsRequestResource()

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -226,13 +225,11 @@ func changeOf(request testbed.Request, e Entity) (Change, error) {
 }
 
 // brokersOf returns the running brokers that can describe the entity: a broker describes only
-// itself. The brokers of a cluster that another process has started have no process id and run.
+// itself.
 func (h *Harness) brokersOf(e Entity) []int {
 	var ids []int
-	brokers := h.Cluster.Brokers()
-	attached := !slices.ContainsFunc(brokers, func(b testbed.Broker) bool { return b.Pid != 0 })
-	for _, b := range brokers {
-		if (attached || b.Pid != 0) && (e.Type != kmsg.ConfigResourceTypeBroker || e == ClusterDefault || e == Broker(b.ID)) {
+	for _, b := range h.Cluster.RunningBrokers() {
+		if e.Type != kmsg.ConfigResourceTypeBroker || e == ClusterDefault || e == Broker(b.ID) {
 			ids = append(ids, b.ID)
 		}
 	}

@@ -111,10 +111,7 @@ func (h *Harness) UnregisterBroker(id int32) {
 	if err != nil {
 		h.t.Fatalf("Unregister broker %d: %v", id, err)
 	}
-	for _, broker := range h.Cluster.Brokers() {
-		if broker.Pid == 0 {
-			continue
-		}
+	for _, broker := range h.Cluster.RunningBrokers() {
 		h.WaitFor(fmt.Sprintf("broker %d to show that broker %d is gone", broker.ID, id), func(ctx context.Context) error {
 			describe := kmsg.NewPtrDescribeClusterRequest()
 			describe.IncludeFencedBrokers = true

@@ -274,6 +274,11 @@ func (c *Cluster) Brokers() []Broker {
 	return brokers
 }
 
+// RunningBrokers is [Cluster.Brokers] without the stopped ones.
+func (c *Cluster) RunningBrokers() []Broker {
+	return slices.DeleteFunc(c.Brokers(), func(b Broker) bool { return b.Pid == 0 })
+}
+
 func (c *Cluster) brokerIDs() []int {
 	var ids []int
 	for _, n := range c.nodes {

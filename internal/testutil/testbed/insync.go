@@ -87,10 +87,7 @@ func (c *Cluster) waitPartitions(t testing.TB, check func(string, kmsg.MetadataR
 		return nil
 	}
 
-	for _, b := range c.Brokers() {
-		if b.Pid == 0 {
-			continue
-		}
+	for _, b := range c.RunningBrokers() {
 		if err := askUntil(ctx, b, checkAll); err != nil {
 			t.Fatalf("Wait for the metadata of broker %d: %v; its log is in %s", b.ID, err, c.LogDir(b.ID))
 		}

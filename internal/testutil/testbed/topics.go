@@ -164,10 +164,7 @@ func (c *Cluster) EachBroker(t testing.TB, what string, check func(context.Conte
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout)
 	defer cancel()
-	for _, b := range c.Brokers() {
-		if c.run != nil && b.Pid == 0 {
-			continue
-		}
+	for _, b := range c.RunningBrokers() {
 		if err := askUntil(ctx, b, check); err != nil {
 			t.Fatalf("Broker %d at %s does not show %s: %v; its log is in %s", b.ID, b.Address, what, err, c.LogDir(b.ID))
 		}

@@ -68,10 +68,8 @@ func announce(dir string, o testbed.Options, c *testbed.Cluster) error {
 		Brokers:          c.Brokers(),
 		Logs:             map[int]string{},
 	}
-	for _, b := range s.Brokers {
-		if b.Pid != 0 {
-			s.Logs[b.ID] = c.LogDir(b.ID)
-		}
+	for _, b := range c.RunningBrokers() {
+		s.Logs[b.ID] = c.LogDir(b.ID)
 	}
 	if err := writeState(dir, s); err != nil {
 		return err
