@@ -16,7 +16,7 @@ import (
 )
 
 // NewClient returns a Kafka client that is independent of the provider, and that turns to the other brokers when one
-// is stopped. The caller closes it.
+// is stopped. It has a dialer of its own, so it takes no option for TLS. The caller closes it.
 func (c *Cluster) NewClient(options ...kgo.Opt) (*kgo.Client, error) {
 	return kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.BootstrapServers()...), kgo.Dialer(dialBroker)}, options...)...)
 }

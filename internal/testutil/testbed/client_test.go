@@ -35,7 +35,7 @@ func checkClientLeavesStoppedBroker(t *testing.T, c *Cluster) {
 	}
 
 	if _, err := admin.DeleteTopic(ctx, UniqueName(t)); !errors.Is(err, kerr.UnknownTopicOrPartition) {
-		t.Errorf("A client that knew broker 2 as the controller got %v, want the answer of broker 1", err)
+		t.Errorf("A client that knew broker 2 as the controller got %v, want the answer of a running broker", err)
 	}
 	for range 10 { // a client starts at a random seed
 		if _, err := c.Admin(t).BrokerMetadata(ctx); err != nil {
