@@ -5,6 +5,7 @@ package functions_test
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -183,13 +184,11 @@ func TestAccBalanceModule(t *testing.T) {
 	restored := readLoads(t, client)
 	expectEven(t, "leaders", restored.leaders[:])
 
-	if err := cluster.Stop(t.Context(), 5); err != nil {
+	if err := errors.Join(cluster.Stop(t.Context(), 5), cluster.WaitBrokers(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	w.Run("-chdir=balance", "plan", "-detailed-exitcode").Exits(cli.NoChanges)
-	if err := cluster.Restart(t.Context(), 5); err != nil {
-		t.Fatal(err)
-	}
+	cluster.Repair(t, 5)
 
 	budget := after.bytes[1] / 2
 	emptying(fmt.Sprintf("[2]\nmax_bytes = %d", budget))
