@@ -32,9 +32,7 @@ type check struct {
 	// name completes "The provider checks".
 	name string
 	// judge reads the facts and calls the rules. It reports a fact that it cannot read with risk.NotChecked.
-	judge judge
-	// needs has the readers of Facts that judge may call.
-	needs    []string
+	judge    judge
 	ifUnread unread
 }
 
@@ -49,8 +47,6 @@ func on[C Change](judgeKind func(context.Context, *Facts, C) []risk.Finding) jud
 		return nil
 	}
 }
-
-func needs(readers ...string) []string { return readers }
 
 // unread says what a fact means that cannot be read.
 type unread int
@@ -89,7 +85,7 @@ func (c check) run(ctx context.Context, f *Facts, change Change) []risk.Finding 
 	}
 
 	if len(findings) > 0 {
-		tflog.Debug(ctx, "A risk check has findings", map[string]any{"check": c.name, "needs": c.needs, "findings": len(findings)})
+		tflog.Debug(ctx, "A risk check has findings", map[string]any{"check": c.name, "findings": len(findings)})
 	}
 	return findings
 }
