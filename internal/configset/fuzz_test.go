@@ -52,3 +52,30 @@ func FuzzGlobs(f *testing.F) {
 		}
 	})
 }
+
+// No byte of a quoted secret stays in a message, whichever text and other secret are around it.
+func FuzzScrub(f *testing.F) {
+	f.Add("Invalid value ", "canary-secret", " for configuration x", "other")
+	f.Add("bad option ", `Module required password="canary";`, ".", "07")
+	f.Add("Invalid value ", "canary-secret", "", "value canary")
+	f.Add("", " a,b\n", "", "")
+	f.Fuzz(func(t *testing.T, before, secret, after, other string) {
+		if strings.TrimSpace(secret) == "" || strings.Contains(before+after, Redacted) {
+			t.Skip("did not run: nothing to hide, or no way to tell what was hidden")
+		}
+		if len(secret) < shortestPart {
+			before, after = before+" ", " "+after
+		}
+
+		scrubbed := Scrub(before+secret+after, []string{other, secret})
+
+		rest := before + after
+		for _, shown := range []byte(strings.ReplaceAll(scrubbed, Redacted, "")) {
+			i := strings.IndexByte(rest, shown)
+			if i < 0 {
+				t.Fatalf("%q shows a part of %q", scrubbed, secret)
+			}
+			rest = rest[i+1:]
+		}
+	})
+}

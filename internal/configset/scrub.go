@@ -29,15 +29,18 @@ func Scrub(text string, secrets []string) string {
 	// Longest first, so that a form that contains another one is removed as a whole.
 	slices.SortFunc(forms, func(a, b string) int { return len(b) - len(a) })
 	var clean strings.Builder
-	for i := 0; i < len(text); {
+	hiddenUntil := 0
+	for i := range len(text) {
+		// A form can begin inside another one and end after it.
 		n := secretAt(text, i, forms)
-		if n == 0 {
+		switch {
+		case i < hiddenUntil:
+		case n > 0:
+			clean.WriteString(Redacted)
+		default:
 			clean.WriteByte(text[i])
-			i++
-			continue
 		}
-		clean.WriteString(Redacted)
-		i += n
+		hiddenUntil = max(hiddenUntil, i+n)
 	}
 	return clean.String()
 }
