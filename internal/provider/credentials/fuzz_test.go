@@ -3,11 +3,18 @@
 package credentials
 
 import (
+	"encoding/base64"
 	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"golang.org/x/oauth2"
+	"golang.org/x/oauth2/clientcredentials"
 )
 
 // PEM text is a usable configuration or an error at its attribute, which shows no line of the text.
@@ -48,6 +55,33 @@ func FuzzPEM(f *testing.F) {
 						t.Errorf("%s: the error shows the text: %v", setting, err)
 					}
 				}
+			}
+		}
+	})
+}
+
+// If a token endpoint quotes the client secret, in any form that the request had, the error does not.
+func FuzzClientSecret(f *testing.F) {
+	for _, rest := range []string{"", "\n", " a\tb ", "+/=%41&"} {
+		f.Add("terraform", rest, "Unknown secret ", ".")
+	}
+	f.Fuzz(func(t *testing.T, id, rest, before, after string) {
+		const canary = "canary-"
+		if strings.Contains(fmt.Sprintf("%s %q", before+after, id), canary) {
+			t.Skip("did not run: other text looks like the secret")
+		}
+		secret := canary + rest
+		source := clientCredentials{config: clientcredentials.Config{ClientID: id, ClientSecret: secret}}
+		header := base64.StdEncoding.EncodeToString([]byte(url.QueryEscape(id) + ":" + url.QueryEscape(secret)))
+
+		for _, quoted := range []string{secret, strings.TrimSpace(secret), url.QueryEscape(secret), header} {
+			err := source.explain(t.Context(), &oauth2.RetrieveError{
+				Response:         &http.Response{StatusCode: http.StatusUnauthorized},
+				ErrorDescription: before + " " + quoted + " " + after,
+			})
+			isElsewhere := strings.Contains(id+" "+before+" "+after, header)
+			if strings.Contains(err.Error(), canary) || strings.Contains(err.Error(), header) && !isElsewhere {
+				t.Errorf("The error shows the secret %q: %v", secret, err)
 			}
 		}
 	})

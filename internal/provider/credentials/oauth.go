@@ -218,5 +218,7 @@ func (c *clientCredentials) redact(text string) string {
 	}
 	escaped := url.QueryEscape(secret)
 	header := base64.StdEncoding.EncodeToString([]byte(url.QueryEscape(id) + ":" + escaped))
-	return strings.NewReplacer(header, "(hidden)", secret, "(hidden)", escaped, "(hidden)").Replace(text)
+	// describe puts a message on one line, and a secret from a file often ends with a line break.
+	oneLine := cmp.Or(strings.Join(strings.Fields(secret), " "), secret)
+	return strings.NewReplacer(header, "(hidden)", secret, "(hidden)", escaped, "(hidden)", oneLine, "(hidden)").Replace(text)
 }
