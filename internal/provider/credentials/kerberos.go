@@ -23,7 +23,7 @@ func CheckKerberos(k *kafkaapi.Kerberos) error {
 	if err := load(k.ConfigPath, func(string) (*config.Config, error) { return k.LoadConfig() }); err != nil {
 		return invalid("krb5_config_path", "%w", err)
 	}
-	if err := load(k.KeytabPath, keytab.Load); err != nil {
+	if err := load(k.KeytabPath, loadKeytab); err != nil {
 		return invalid("keytab_path", "%w", err)
 	}
 	if err := load(k.CachePath, loadTicketCache); err != nil {
@@ -45,10 +45,35 @@ func DefaultRealm(configPath string) (realm string) {
 	return realm
 }
 
+// errFormat means that a file is damaged, or of another kind.
+var errFormat = errors.New("is not of the expected format")
+
+// loadKeytab drops the errors of the parser, because they quote the file with its keys.
+func loadKeytab(name string) (*keytab.Keytab, error) {
+	content, err := inputfile.Credentials.Read(name)
+	if err != nil {
+		return nil, err
+	}
+
+	keys := keytab.New()
+	if keys.Unmarshal(content) != nil {
+		return nil, errors.New("it is damaged or not a keytab. Copy it again as a binary file")
+	}
+	return keys, nil
+}
+
 // loadTicketCache returns an error unless the cache has a ticket-granting ticket that is valid.
 func loadTicketCache(name string) (*krb5.CCache, error) {
-	cache, err := krb5.LoadCCache(name)
+	content, err := inputfile.Credentials.Read(name)
 	if err != nil {
+		return nil, err
+	}
+	if !isWholeTicketCache(content) {
+		return nil, errFormat
+	}
+
+	cache := new(krb5.CCache)
+	if err := cache.Unmarshal(content); err != nil {
 		return nil, err
 	}
 	for _, ticket := range cache.GetEntries() {
@@ -75,7 +100,7 @@ func load[T any](name string, parse func(name string) (T, error)) (err error) {
 
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("the file %s is not of the expected format", name)
+			err = fmt.Errorf("the file %s %w", name, errFormat)
 		}
 	}()
 	_, err = parse(name)
@@ -83,6 +108,8 @@ func load[T any](name string, parse func(name string) (T, error)) (err error) {
 	switch {
 	case errors.As(err, &failed):
 		return fmt.Errorf("the file %s cannot be read: %w", name, failed.Err)
+	case errors.Is(err, errFormat):
+		return fmt.Errorf("the file %s %w", name, err)
 	case err != nil:
 		return fmt.Errorf("the file %s cannot be used: %w", name, err)
 	}

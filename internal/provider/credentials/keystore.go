@@ -30,6 +30,10 @@ func isPKCS12(content []byte) bool {
 
 // readPKCS12 returns the content of a keystore with one key, or of a truststore.
 func (s input) readPKCS12(content []byte) ([]*pem.Block, error) {
+	if err := declaredCost(content).check(); err != nil {
+		return nil, invalid(s.setting, "the PKCS #12 file %w", err)
+	}
+
 	var blocks []*pem.Block
 	key, first, certificates, err := pkcs12.DecodeChain(content, s.passphrase)
 	switch {
@@ -107,5 +111,5 @@ func (s input) wrongPassphrase(format string) error {
 	case hasOuterSpace(s.passphrase):
 		return invalid(s.passphraseSetting, "it does not open the %s file, and it begins or ends with white space", format)
 	}
-	return invalid(s.passphraseSetting, "it does not open the %s file", format)
+	return invalid(s.passphraseSetting, "it does not open the %s file, or the file is damaged", format)
 }

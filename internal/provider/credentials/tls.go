@@ -226,8 +226,18 @@ func privateKey(blocks []*pem.Block, passphrase string) (crypto.PrivateKey, erro
 	return key, nil
 }
 
-func decryptPKCS8(der []byte, passphrase string) (crypto.PrivateKey, error) {
-	key, err := pkcs8.ParsePKCS8PrivateKey(der, []byte(passphrase))
+func decryptPKCS8(der []byte, passphrase string) (key crypto.PrivateKey, err error) {
+	if err := declaredCost(der).check(); err != nil {
+		return nil, invalid(settingKey, "the encrypted key %w", err)
+	}
+
+	// The library panics if the initialization vector or the data do not have the size of whole blocks.
+	defer func() {
+		if recover() != nil {
+			key, err = nil, invalid(settingKey, "the encrypted key is damaged. Copy it again")
+		}
+	}()
+	key, err = pkcs8.ParsePKCS8PrivateKey(der, []byte(passphrase))
 	switch {
 	case err != nil && strings.Contains(err.Error(), "supported"):
 		return nil, invalid(settingKey, "its encryption is not supported: %w; %s", err, keyFormats)
