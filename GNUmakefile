@@ -234,6 +234,19 @@ SIMULATIONS ?= 10000
 test-simulation: have-go ## The executor of replica moves and the balance on simulated clusters with faults (SIMULATIONS, SEED)
 	SIMULATION_RUNS=$(SIMULATIONS) SIMULATION_SEED=$(SEED) go test -count=1 -v -timeout 6h ./internal/reassign/simulation
 
+# SAMPLE=0 tries all flips. MATCH repeats some of a sample: make test-mutation PKG=./internal/risk MATCH='^acls.go:'.
+SAMPLE ?= 100
+MATCH  ?=
+
+# The tests of a package after a comma also judge the flips.
+mutated := $(addprefix ./internal/,configset risk riskcheck placement) ./internal/reassign,./internal/reassign/simulation
+
+.PHONY: test-mutation
+test-mutation: have-go ## Flip single operators in the packages that decide, and list the flips that no test notices (PKG, SEED, SAMPLE, MATCH)
+	@go build -o $(BIN)/ ./tools/cmd/mutation
+	@exec $(BIN)/mutation -seed $(SEED) -sample $(SAMPLE) -match '$(MATCH)' \
+	  $(or $(filter $(PKG) $(PKG)$(comma)%,$(mutated)),$(filter-out ./...,$(PKG)),$(mutated))
+
 FUZZTIME ?= 60s
 
 .PHONY: fuzz
