@@ -96,7 +96,12 @@
 //  6. If the call has work by now, empty partitions even out the counts (counts.go, only with
 //     NegligibleBytes).
 //  7. If the call has work and knows rates, busy replicas move for a few more copies (ratemoves.go),
-//     and busy partitions get other leaders (rateleaders.go). rates.go has the rates.
+//     and busy partitions get other leaders (rateleaders.go). rates.go has the rates and runs both.
+//     Each transfer is between two brokers, so with few busy partitions they can end far from the
+//     best result. If a broker stays more than 2 % above its share, and 12 partitions have half of the
+//     traffic, a search tries the combinations of those (busiest.go). The earlier steps then place the
+//     other replicas (busyreplicas.go) or leaders (busyleaders.go) around them. That result counts
+//     only if the busiest broker is less busy.
 //
 // Steps 2, 3 and 5 each repeat until they find no clearly better result, and none undoes an earlier
 // one. Steps 2 and 3 do not depend on the order of the lists or on demotions. A second call therefore

@@ -58,10 +58,14 @@ func (l *leadership) handOver(p, to int) {
 	from, at := l.leader(p), slices.Index(l.lists[p], int32(to))
 	l.lists[p][0], l.lists[p][at] = l.lists[p][at], l.lists[p][0]
 
-	l.totals.load[from]--
-	l.totals.load[to]++
-	l.counts.add(from, l.facts.topicOf[p], -1)
-	l.counts.add(to, l.facts.topicOf[p], 1)
+	l.count(p, from, -1)
+	l.count(p, to, 1)
+}
+
+// count adds n times the leadership of a partition to the counts of a broker.
+func (l *leadership) count(p, broker int, n int32) {
+	l.totals.load[broker] += int64(n)
+	l.counts.add(broker, l.facts.topicOf[p], n)
 }
 
 // aboveShare returns by how many leaders a broker exceeds its share of a topic, rounded up.

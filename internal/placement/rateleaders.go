@@ -10,13 +10,17 @@ import (
 // evenLedRates levels the bytes per second that brokers receive as leaders. The totals, the topics
 // and the bytes that brokers lead stay clear of the limits at which a plan would change leaders.
 func (l *leadership) evenLedRates() {
+	h := rateHandover{leadership: l, rates: l.ledRates(), bytes: l.ledBytes(), bySize: l.ledBySize()}
+	h.rates.level(rateAim, h.transfer)
+}
+
+// ledRates returns the bytes per second that each broker receives as a leader.
+func (l *leadership) ledRates() gauge {
 	rates := make([]int64, len(l.facts.ids))
 	for p := range l.lists {
 		rates[l.leader(p)] += l.facts.rates[p]
 	}
-
-	h := rateHandover{leadership: l, rates: l.facts.newGauge(l.shares, rates, 0), bytes: l.ledBytes(), bySize: l.ledBySize()}
-	h.rates.level(rateAim, h.transfer)
+	return l.facts.newGauge(l.shares, rates, 0)
 }
 
 // rateHandover levels the rates of a leadership.

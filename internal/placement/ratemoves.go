@@ -8,27 +8,39 @@ import (
 )
 
 // withEvenRates returns the goal with more even bytes per second that brokers receive. copied are the
-// bytes that the goal copies, and spare are those that it may copy beyond them.
+// bytes that the sizes alone copy, and spare are those that the result may copy beyond them.
 func (r *rebalancer) withEvenRates(current, goal Assignment, copied, spare int64) Assignment {
-	// The bytes may get this many times as uneven as the sizes alone leave them.
-	const byteFactor = 2.5
-
-	received := make([]int64, len(r.ids))
-	for p, replicas := range goal {
-		for _, b := range replicas {
-			received[b] += r.rates[p]
-		}
-	}
-
-	m := rateMover{layout: r.newLayout(goal), current: current, rates: r.newGauge(r.openLeaders, received, 0)}
+	m := rateMover{layout: r.newLayout(goal), current: current, rates: r.received(goal)}
+	m.spent = r.bytesToCopy(current, goal) - copied
 	m.baseCost = 1 + float64(copied)/100/float64(len(r.open.brokers))
 
-	m.most, m.byteAim = min(int64(usualExtraCopies*float64(copied)), spare), byteFactor*r.fineAim()
+	m.most, m.byteAim = usualSpare(copied, spare), r.rateByteAim()
 	m.rates.level(rateAim, m.transfer)
 
-	m.most, m.byteAim, m.anyCounts = spare, r.precision()*3/4, true
+	m.most, m.byteAim, m.anyCounts = spare, r.rateByteLimit(), true
 	m.rates.level(defaultTolerance, m.transfer)
 	return m.lists
+}
+
+// received returns the bytes per second that each broker receives.
+func (r *rebalancer) received(a Assignment) gauge {
+	rates := make([]int64, len(r.ids))
+	for p, replicas := range a {
+		addTo(rates, replicas, r.rates[p])
+	}
+	return r.newGauge(r.openLeaders, rates, 0)
+}
+
+// rateByteAim is the distance from their targets that the bytes may reach for even rates.
+func (r *rebalancer) rateByteAim() float64 { return 2.5 * r.fineAim() }
+
+// rateByteLimit is that distance if a broker is still far from its share of the rates.
+func (r *rebalancer) rateByteLimit() float64 { return r.precision() * 3 / 4 }
+
+// mayShiftTraffic reports whether a broker may take a busy replica from another. Busy partitions grow, so
+// a broker that has no room for its share gets none of them.
+func (l *layout) mayShiftTraffic(from, to int) bool {
+	return !l.wasFull[to] && l.shares.weights[to] >= l.facts.open.weights[to] && l.shares.has(from)
 }
 
 // rateMover levels the rates of a layout. It takes the moves that gain most for the bytes that they
@@ -57,8 +69,7 @@ type rateMove struct {
 
 // transfer makes the best move between two brokers, and reports whether there was one.
 func (m *rateMover) transfer(from, to int) bool {
-	// Busy partitions grow, so a broker that has no room for its share gets none of them.
-	if m.wasFull[to] || m.shares.weights[to] < m.facts.open.weights[to] || !m.shares.has(from) {
+	if !m.mayShiftTraffic(from, to) {
 		return false
 	}
 

@@ -79,16 +79,72 @@ func (r *rebalancer) byRates(current Assignment, result outcome, maxBytes int64)
 	// A part of the goal has used up the budget, and the next apply measures again.
 	if copied := r.bytesToCopy(current, result.next); copied > 0 && sameBrokers(result.next, result.goal) {
 		maxBytes = min(maxBytes, copied+int64(mostExtraCopies*float64(copied)))
-		goal := r.settled(r.withEvenRates(current, result.goal, copied, maxBytes-copied))
-		if next := r.withinBudget(current, goal, nil); sameBrokers(next, goal) && r.bytesToCopy(current, goal) <= maxBytes {
-			result.goal, result.next = goal, r.choosePreferredLeaders(current, next)
+		if goal, ok := r.replicasByRates(current, result.goal, copied, maxBytes-copied); ok {
+			result.goal, result.next = goal, r.choosePreferredLeaders(current, r.withinBudget(current, goal, nil))
 		}
 	}
 
-	leaders := r.leadershipOf(result.next)
-	leaders.evenLedRates()
-	result.next = r.choosePreferredLeaders(leaders.lists, leaders.lists)
+	result.next = r.leadersByRates(result.next)
 	return result
+}
+
+// replicasByRates returns a goal with more even traffic than that of the sizes, and whether there is one
+// that copies at most spare bytes more. Transfers come first, because they are enough for most clusters.
+func (r *rebalancer) replicasByRates(current, bySizes Assignment, copied, spare int64) (Assignment, bool) {
+	levelled := func(goal Assignment) (Assignment, bool) {
+		goal = r.settled(r.withEvenRates(current, goal, copied, spare))
+		return goal, r.bytesToCopy(current, goal) <= copied+spare && sameBrokers(r.withinBudget(current, goal, nil), goal)
+	}
+
+	best, found := levelled(bySizes)
+	if !found {
+		best = bySizes
+	}
+
+	for _, try := range []struct {
+		above float64
+		spare int64
+	}{{rateAim, usualSpare(copied, spare)}, {2 * rateAim, spare}} {
+		peak := r.received(best).peak()
+		if peak <= try.above {
+			break
+		}
+
+		goal, ok := r.aroundBusiest(current, bySizes, best, try.spare)
+		if !ok {
+			continue
+		}
+		if goal, ok = levelled(goal); ok && r.received(goal).peak() < peak {
+			best, found = goal, true
+		}
+	}
+	return best, found
+}
+
+// usualSpare returns the part of the spare bytes that rates use before a broker proves to need more.
+func usualSpare(copied, spare int64) int64 {
+	return min(int64(usualExtraCopies*float64(copied)), spare)
+}
+
+// leadersByRates returns the lists in an order that evens out the traffic of the leaders.
+func (r *rebalancer) leadersByRates(a Assignment) Assignment {
+	levelled := func(l *leadership) *leadership {
+		l.evenLedRates()
+		return r.leadershipOf(r.choosePreferredLeaders(l.lists, l.lists))
+	}
+
+	best := levelled(r.leadershipOf(a))
+	peak := best.ledRates().peak()
+	if peak <= rateAim {
+		return best.lists
+	}
+
+	if other, ok := best.aroundBusiest(); ok {
+		if other = levelled(other); other.ledRates().peak() < peak {
+			return other.lists
+		}
+	}
+	return best.lists
 }
 
 // gainOf returns how much more even two loads are after a transfer, if another transfer would level

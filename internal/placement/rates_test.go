@@ -38,22 +38,29 @@ func (s scene) withRandomRates(random *rand.Rand) scene {
 	})
 }
 
+// checkRates compares the result of a call with rates to that of the sizes alone.
+func (s scene) checkRates(t *testing.T, byRates scene) {
+	t.Helper()
+	s, byRates = s.withRates(nil), byRates.withRates(nil)
+	bySizes := s.applied(t)
+	s.checkStep(t, byRates)
+
+	_, planned := s.copiedFor(bySizes)
+	if _, copied := s.copiedFor(byRates); copied > planned+planned/5 {
+		t.Fatalf("rates copy %d bytes, and sizes %d", copied, planned)
+	}
+	if bySizes.equal(s) != byRates.equal(s) {
+		t.Fatal("rates decide whether there is work")
+	}
+	if bySizes.applied(t).equal(bySizes) && !byRates.applied(t).equal(byRates) {
+		t.Fatalf("the next plan has work, with %+v", s.options)
+	}
+}
+
 func TestRatesStayWithinAllBoundsAndLeaveNoWork(t *testing.T) {
 	forSeeds(t, 400, func(t *testing.T, random *rand.Rand) {
 		s := resourceScene(random)
-		bySizes, byRates := s.applied(t), s.withRandomRates(random).applied(t).withRates(nil)
-		s.checkStep(t, byRates)
-
-		_, planned := s.copiedFor(bySizes)
-		if _, copied := s.copiedFor(byRates); copied > planned+planned/4 {
-			t.Fatalf("rates copy %d bytes, and sizes %d", copied, planned)
-		}
-		if bySizes.equal(s) != byRates.equal(s) {
-			t.Fatal("rates decide whether there is work")
-		}
-		if bySizes.applied(t).equal(bySizes) && !byRates.applied(t).equal(byRates) {
-			t.Fatalf("the next plan has work, with %+v", s.options)
-		}
+		s.checkRates(t, s.withRandomRates(random).applied(t))
 	})
 }
 
