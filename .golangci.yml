@@ -113,11 +113,11 @@ linters:
             - "!**/internal/kafkaapi/controllers.go"
             - "!**/internal/kafkaapi/deletetopics.go"
             - "!**/internal/kafkaapi/logdirs.go"
+            - "!**/internal/kafkaapi/lookups.go"
             - "!**/internal/kafkaapi/reassignments.go"
             - "!**/internal/kafkaapi/sharegroups.go"
             - "!**/internal/kafkaapi/streamsgroups.go"
             - "!**/internal/kafkaapi/unregister.go"
-            - "!**/internal/kafkaapi/writes.go"
           deny:
             - pkg: github.com/twmb/franz-go/pkg/kmsg
               desc: requests are built from sarama's types; sarama_test.go lists those that it cannot express, with their files

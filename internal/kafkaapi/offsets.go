@@ -13,7 +13,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 
 var opListOffsets = api{name: "ListOffsets", key: 2, newest: 6, acl: "DESCRIBE"}
@@ -189,41 +188,6 @@ func (c *Client) requestOffsets(ctx context.Context, requests []offsetsRequest) 
 	return all
 }
 
-// leaderCall is a ListOffsets to one broker with its result.
-type leaderCall struct {
-	request  sarama.OffsetRequest
-	response *sarama.OffsetResponse
-	err      error
-}
-
-// askLeaders requests the offsets of the topics that have a time, from all leaders at once.
-func (c *Client) askLeaders(ctx context.Context, topics []TopicDescription, times map[string]int64) map[int32]*leaderCall {
-	calls := map[int32]*leaderCall{}
-	for _, topic := range topics {
-		at, asked := times[topic.Name]
-		for _, p := range topic.Partitions {
-			if !asked || p.Leader < 0 {
-				continue
-			}
-			if calls[p.Leader] == nil {
-				calls[p.Leader] = &leaderCall{}
-			}
-			calls[p.Leader].request.AddBlock(topic.Name, p.Partition, at, 1)
-		}
-	}
-
-	var sending sync.WaitGroup
-	for leader, call := range calls {
-		sending.Go(func() {
-			call.response, call.err = transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetResponse]{
-				Message: listOffsetsMessage(&call.request), MinVersion: 1, To: transport.ToBroker(leader), Entities: len(times),
-			})
-		})
-	}
-	sending.Wait()
-	return calls
-}
-
 func offsetsOf(topic TopicDescription, calls map[int32]*leaderCall) (map[int32]int64, error) {
 	offsets := make(map[int32]int64, len(topic.Partitions))
 	for _, p := range topic.Partitions {
@@ -242,13 +206,4 @@ func offsetsOf(topic TopicDescription, calls map[int32]*leaderCall) (map[int32]i
 		offsets[p.Partition] = block.Offset
 	}
 	return offsets, nil
-}
-
-func listOffsetsMessage(r *sarama.OffsetRequest) transport.Message[*sarama.OffsetResponse] {
-	send := func(call transport.Call) (*sarama.OffsetResponse, error) {
-		r.Version = call.Version
-		return call.Broker.GetAvailableOffsets(r)
-	}
-	throttle := func(r *sarama.OffsetResponse) time.Duration { return transport.Milliseconds(r.ThrottleTimeMs) }
-	return newMessage(opListOffsets, send, throttle)
 }

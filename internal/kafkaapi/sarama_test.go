@@ -126,7 +126,7 @@ func TestSaramaSendsAllRequestsButTheFrames(t *testing.T) {
 func TestNoOtherRequestIsAFrame(t *testing.T) {
 	want := map[string]string{
 		"SASLHandshake": filepath.Join("transport", "diagnose.go"),
-		"ListOffsets":   "writes.go", // only the versions that sarama lacks
+		"ListOffsets":   "lookups.go", // only the versions that sarama lacks
 	}
 	for key, file := range frames {
 		want[key.Name()] = file

@@ -6,15 +6,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"sync"
 	"time"
 
 	"github.com/IBM/sarama"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 
 // Stamp is the place and the timestamp of a record. Its zero value stands for no record.
@@ -88,14 +84,6 @@ func (c *Client) readWrites(ctx context.Context, names []string, window time.Dur
 	return found
 }
 
-func sameTime(topics []TopicDescription, at int64) map[string]int64 {
-	times := make(map[string]int64, len(topics))
-	for _, topic := range topics {
-		times[topic.Name] = at
-	}
-	return times
-}
-
 // writeAnswers has the responses of the leaders, by their IDs.
 type writeAnswers struct {
 	start, end, recent, newest map[int32]*leaderCall
@@ -124,19 +112,6 @@ func (a writeAnswers) of(topic TopicDescription) TopicWrites {
 	return found
 }
 
-// blockOf returns the answer about one partition. call is nil if it has no leader.
-func blockOf(call *leaderCall, topic string, partition int32) (sarama.OffsetResponseBlock, error) {
-	if call == nil {
-		return sarama.OffsetResponseBlock{}, fmt.Errorf("partition %d has %w", partition, ErrNoLeader)
-	}
-	if call.err != nil {
-		return sarama.OffsetResponseBlock{}, call.err
-	}
-
-	block := call.response.GetBlock(topic, partition)
-	return orZero(block), outcome(opListOffsets, Topic(topic), block != nil, orZero(block).Err, nil)
-}
-
 func stampOf(block sarama.OffsetResponseBlock) Stamp {
 	if block.Offset < 0 || block.Timestamp <= 0 {
 		return Stamp{}
@@ -149,62 +124,6 @@ const (
 	maxTimestamp        = -3
 	maxTimestampVersion = 7
 )
-
-// askSpecial is askLeaders for a special timestamp. It sends frames, because sarama does not have their version.
-func (c *Client) askSpecial(ctx context.Context, topics []TopicDescription, at int64, version int16) map[int32]*leaderCall {
-	calls := map[int32]*leaderCall{}
-
-	var sending sync.WaitGroup
-	for leader, request := range specialRequests(topics, at) {
-		call := &leaderCall{}
-		calls[leader] = call
-		sending.Go(func() {
-			message := newFrame[*kmsg.ListOffsetsResponse](opListOffsets, request)
-			message.MaxVersion = version
-			response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.ListOffsetsResponse]{
-				Message: message, MinVersion: version, To: transport.ToBroker(leader), Entities: len(request.Topics),
-			})
-			if call.err = err; err == nil {
-				call.response = asSarama(response)
-			}
-		})
-	}
-	sending.Wait()
-	return calls
-}
-
-func specialRequests(topics []TopicDescription, at int64) map[int32]*kmsg.ListOffsetsRequest {
-	requests := map[int32]*kmsg.ListOffsetsRequest{}
-	for _, topic := range topics {
-		byLeader := map[int32][]kmsg.ListOffsetsRequestTopicPartition{}
-		for _, p := range topic.Partitions {
-			if p.Leader >= 0 {
-				asked := kmsg.NewListOffsetsRequestTopicPartition()
-				asked.Partition, asked.Timestamp = p.Partition, at
-				byLeader[p.Leader] = append(byLeader[p.Leader], asked)
-			}
-		}
-
-		for leader, partitions := range byLeader {
-			if requests[leader] == nil {
-				requests[leader] = kmsg.NewPtrListOffsetsRequest()
-			}
-			requests[leader].Topics = append(requests[leader].Topics, kmsg.ListOffsetsRequestTopic{Topic: topic.Name, Partitions: partitions})
-		}
-	}
-	return requests
-}
-
-func asSarama(response *kmsg.ListOffsetsResponse) *sarama.OffsetResponse {
-	converted := &sarama.OffsetResponse{}
-	for _, topic := range response.Topics {
-		for _, p := range topic.Partitions {
-			block := &sarama.OffsetResponseBlock{Err: sarama.KError(p.ErrorCode), Offset: p.Offset, Timestamp: p.Timestamp}
-			converted.Blocks = SetPartition(converted.Blocks, topic.Topic, p.Partition, block)
-		}
-	}
-	return converted
-}
 
 // Producer has the last timestamp of an idempotent producer in a partition, and the number of its records there.
 type Producer struct {

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package kafkaapi
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
+)
+
+// leaderCall is a ListOffsets to one broker with its result.
+type leaderCall struct {
+	request  sarama.OffsetRequest
+	response *sarama.OffsetResponse
+	err      error
+}
+
+// askLeaders requests the offsets of the topics that have a time, from all leaders at once.
+func (c *Client) askLeaders(ctx context.Context, topics []TopicDescription, times map[string]int64) map[int32]*leaderCall {
+	calls := map[int32]*leaderCall{}
+	for _, topic := range topics {
+		at, asked := times[topic.Name]
+		for _, p := range topic.Partitions {
+			if !asked || p.Leader < 0 {
+				continue
+			}
+			if calls[p.Leader] == nil {
+				calls[p.Leader] = &leaderCall{}
+			}
+			calls[p.Leader].request.AddBlock(topic.Name, p.Partition, at, 1)
+		}
+	}
+
+	var sending sync.WaitGroup
+	for leader, call := range calls {
+		sending.Go(func() {
+			call.response, call.err = transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetResponse]{
+				Message: listOffsetsMessage(&call.request), MinVersion: 1, To: transport.ToBroker(leader), Entities: len(times),
+			})
+		})
+	}
+	sending.Wait()
+	return calls
+}
+
+func sameTime(topics []TopicDescription, at int64) map[string]int64 {
+	times := make(map[string]int64, len(topics))
+	for _, topic := range topics {
+		times[topic.Name] = at
+	}
+	return times
+}
+
+// blockOf returns the answer about one partition. call is nil if it has no leader.
+func blockOf(call *leaderCall, topic string, partition int32) (sarama.OffsetResponseBlock, error) {
+	if call == nil {
+		return sarama.OffsetResponseBlock{}, fmt.Errorf("partition %d has %w", partition, ErrNoLeader)
+	}
+	if call.err != nil {
+		return sarama.OffsetResponseBlock{}, call.err
+	}
+
+	block := call.response.GetBlock(topic, partition)
+	return orZero(block), outcome(opListOffsets, Topic(topic), block != nil, orZero(block).Err, nil)
+}
+
+func listOffsetsMessage(r *sarama.OffsetRequest) transport.Message[*sarama.OffsetResponse] {
+	send := func(call transport.Call) (*sarama.OffsetResponse, error) {
+		r.Version = call.Version
+		return call.Broker.GetAvailableOffsets(r)
+	}
+	throttle := func(r *sarama.OffsetResponse) time.Duration { return transport.Milliseconds(r.ThrottleTimeMs) }
+	return newMessage(opListOffsets, send, throttle)
+}
+
+// askSpecial is askLeaders for a special timestamp. It sends frames, because sarama does not have their version.
+func (c *Client) askSpecial(ctx context.Context, topics []TopicDescription, at int64, version int16) map[int32]*leaderCall {
+	calls := map[int32]*leaderCall{}
+
+	var sending sync.WaitGroup
+	for leader, request := range specialRequests(topics, at) {
+		call := &leaderCall{}
+		calls[leader] = call
+		sending.Go(func() {
+			message := newFrame[*kmsg.ListOffsetsResponse](opListOffsets, request)
+			message.MaxVersion = version
+			response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.ListOffsetsResponse]{
+				Message: message, MinVersion: version, To: transport.ToBroker(leader), Entities: len(request.Topics),
+			})
+			if call.err = err; err == nil {
+				call.response = asSarama(response)
+			}
+		})
+	}
+	sending.Wait()
+	return calls
+}
+
+func specialRequests(topics []TopicDescription, at int64) map[int32]*kmsg.ListOffsetsRequest {
+	requests := map[int32]*kmsg.ListOffsetsRequest{}
+	for _, topic := range topics {
+		byLeader := map[int32][]kmsg.ListOffsetsRequestTopicPartition{}
+		for _, p := range topic.Partitions {
+			if p.Leader >= 0 {
+				asked := kmsg.NewListOffsetsRequestTopicPartition()
+				asked.Partition, asked.Timestamp = p.Partition, at
+				byLeader[p.Leader] = append(byLeader[p.Leader], asked)
+			}
+		}
+
+		for leader, partitions := range byLeader {
+			if requests[leader] == nil {
+				requests[leader] = kmsg.NewPtrListOffsetsRequest()
+			}
+			requests[leader].Topics = append(requests[leader].Topics, kmsg.ListOffsetsRequestTopic{Topic: topic.Name, Partitions: partitions})
+		}
+	}
+	return requests
+}
+
+func asSarama(response *kmsg.ListOffsetsResponse) *sarama.OffsetResponse {
+	converted := &sarama.OffsetResponse{}
+	for _, topic := range response.Topics {
+		for _, p := range topic.Partitions {
+			block := &sarama.OffsetResponseBlock{Err: sarama.KError(p.ErrorCode), Offset: p.Offset, Timestamp: p.Timestamp}
+			converted.Blocks = SetPartition(converted.Blocks, topic.Topic, p.Partition, block)
+		}
+	}
+	return converted
+}
