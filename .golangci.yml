@@ -182,6 +182,7 @@ linters:
             - github.com/kafka-layout/terraform-provider-kafka/internal/risk
             - github.com/kafka-layout/terraform-provider-kafka/internal/display
             - github.com/kafka-layout/terraform-provider-kafka/internal/configset
+            - github.com/kafka-layout/terraform-provider-kafka/internal/history
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
               desc: risk only decides, and gets its facts from riskcheck

@@ -49,6 +49,7 @@ type Client struct {
 	moves       moveHistory
 	recentDirs  recentLogDirs
 	standIns    standIns
+	remoteReads remoteReads
 
 	prefetchedStates *batching.Prefetch[TopicState]
 	prefetchMu       sync.Mutex

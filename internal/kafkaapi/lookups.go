@@ -5,6 +5,7 @@ package kafkaapi
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,39 +15,94 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 
-// leaderCall is a ListOffsets to one broker with its result.
+// lookup asks for the offset of a partition at a timestamp, or at a negative one such as sarama.OffsetOldest.
+type lookup struct {
+	topic     string
+	partition int32
+	at        int64
+}
+
+// leaderCall has the responses of one broker to ListOffsets. err is that of the lookups which have none.
 type leaderCall struct {
-	request  sarama.OffsetRequest
-	response *sarama.OffsetResponse
+	response sarama.OffsetResponse
 	err      error
 }
 
 // askLeaders requests the offsets of the topics that have a time, from all leaders at once.
 func (c *Client) askLeaders(ctx context.Context, topics []TopicDescription, times map[string]int64) map[int32]*leaderCall {
-	calls := map[int32]*leaderCall{}
+	byLeader := map[int32][]lookup{}
 	for _, topic := range topics {
 		at, asked := times[topic.Name]
 		for _, p := range topic.Partitions {
-			if !asked || p.Leader < 0 {
-				continue
+			if asked && p.Leader >= 0 {
+				byLeader[p.Leader] = append(byLeader[p.Leader], lookup{topic.Name, p.Partition, at})
 			}
-			if calls[p.Leader] == nil {
-				calls[p.Leader] = &leaderCall{}
-			}
-			calls[p.Leader].request.AddBlock(topic.Name, p.Partition, at, 1)
 		}
 	}
 
+	calls := map[int32]*leaderCall{}
 	var sending sync.WaitGroup
-	for leader, call := range calls {
-		sending.Go(func() {
-			call.response, call.err = transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetResponse]{
-				Message: listOffsetsMessage(&call.request), MinVersion: 1, To: transport.ToBroker(leader), Entities: len(times),
-			})
-		})
+	for leader, lookups := range byLeader {
+		call := &leaderCall{}
+		calls[leader] = call
+		sending.Go(func() { call.err = c.askLeader(ctx, leader, lookups, &call.response) })
 	}
 	sending.Wait()
 	return calls
+}
+
+// askLeader sends lookups to one broker, and repeats those that its reader of tiered storage has rejected.
+func (c *Client) askLeader(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
+	direct, remote := c.splitRemote(ctx, lookups)
+	if err := c.listOffsets(ctx, leader, direct, into); err != nil {
+		return err
+	}
+	if err := c.listRemoteOffsets(ctx, leader, remote, into); err != nil {
+		return err
+	}
+
+	// The time for repetitions begins now, because thousands of remote lookups can take longer than a timeout.
+	for pauses := c.transport.NewBackoff(); ; {
+		lookups = rejectedOf(lookups, into)
+		if len(lookups) == 0 || !pauses.Left() {
+			return nil
+		}
+		if err := pauses.Wait(ctx); err != nil {
+			return err
+		}
+		if err := c.listRemoteOffsets(ctx, leader, lookups, into); err != nil {
+			return err
+		}
+	}
+}
+
+// listOffsets sends the lookups in one request, and adds the response to into.
+func (c *Client) listOffsets(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
+	if len(lookups) == 0 {
+		return nil
+	}
+
+	var request sarama.OffsetRequest
+	for _, l := range lookups {
+		request.AddBlock(l.topic, l.partition, l.at, 1)
+	}
+	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetResponse]{
+		Message: listOffsetsMessage(&request), MinVersion: 1, To: transport.ToBroker(leader), Entities: len(topicsOfLookups(lookups)),
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, l := range lookups {
+		into.Blocks = SetPartition(into.Blocks, l.topic, l.partition, response.GetBlock(l.topic, l.partition))
+	}
+	return nil
+}
+
+func topicsOfLookups(lookups []lookup) []string {
+	names := convert(lookups, func(l lookup) string { return l.topic })
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func sameTime(topics []TopicDescription, at int64) map[string]int64 {
@@ -62,11 +118,11 @@ func blockOf(call *leaderCall, topic string, partition int32) (sarama.OffsetResp
 	if call == nil {
 		return sarama.OffsetResponseBlock{}, fmt.Errorf("partition %d has %w", partition, ErrNoLeader)
 	}
-	if call.err != nil {
-		return sarama.OffsetResponseBlock{}, call.err
-	}
 
 	block := call.response.GetBlock(topic, partition)
+	if block == nil && call.err != nil {
+		return sarama.OffsetResponseBlock{}, call.err
+	}
 	return orZero(block), outcome(opListOffsets, Topic(topic), block != nil, orZero(block).Err, nil)
 }
 
@@ -124,8 +180,8 @@ func specialRequests(topics []TopicDescription, at int64) map[int32]*kmsg.ListOf
 	return requests
 }
 
-func asSarama(response *kmsg.ListOffsetsResponse) *sarama.OffsetResponse {
-	converted := &sarama.OffsetResponse{}
+func asSarama(response *kmsg.ListOffsetsResponse) sarama.OffsetResponse {
+	var converted sarama.OffsetResponse
 	for _, topic := range response.Topics {
 		for _, p := range topic.Partitions {
 			block := &sarama.OffsetResponseBlock{Err: sarama.KError(p.ErrorCode), Offset: p.Offset, Timestamp: p.Timestamp}

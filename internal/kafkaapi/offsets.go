@@ -6,7 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -110,6 +110,11 @@ func (r *OffsetReader) read(ctx context.Context, request offsetsRequest) TopicOf
 
 func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
 	fetch := func(ctx context.Context, names []string) map[string]TopicOffsets {
+		if maxAge >= 0 { // reads of tiered storage are too slow to send them for topics that nobody has asked for
+			tiered := r.client.mayBeTiered(ctx, names)
+			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return tiered[name] })
+		}
+
 		requests := convert(names, func(name string) offsetsRequest { return offsetsRequest{name, maxAge} })
 		responses := make(map[string]TopicOffsets, len(names))
 		for _, found := range r.client.readOffsets(ctx, requests) {
@@ -150,7 +155,7 @@ func isNewLeader(err error) bool {
 	return isTemporary(err) || hasCode(err, sarama.ErrOffsetNotAvailable, sarama.ErrUnknownTopicOrPartition)
 }
 
-// requestOffsets sends one Metadata, and up to three ListOffsets to each leader.
+// requestOffsets sends one Metadata, and then asks each leader.
 func (c *Client) requestOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
 	topics := c.DescribeTopics(ctx, convert(requests, func(r offsetsRequest) string { return r.topic }))
 
@@ -191,16 +196,8 @@ func (c *Client) requestOffsets(ctx context.Context, requests []offsetsRequest) 
 func offsetsOf(topic TopicDescription, calls map[int32]*leaderCall) (map[int32]int64, error) {
 	offsets := make(map[int32]int64, len(topic.Partitions))
 	for _, p := range topic.Partitions {
-		call := calls[p.Leader]
-		if call == nil {
-			return nil, fmt.Errorf("partition %d has %w", p.Partition, ErrNoLeader)
-		}
-		if call.err != nil {
-			return nil, call.err
-		}
-
-		block := call.response.GetBlock(topic.Name, p.Partition)
-		if err := outcome(opListOffsets, Topic(topic.Name), block != nil, orZero(block).Err, nil); err != nil {
+		block, err := blockOf(calls[p.Leader], topic.Name, p.Partition)
+		if err != nil {
 			return nil, err
 		}
 		offsets[p.Partition] = block.Offset

@@ -10,23 +10,20 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 )
-
-// Stamp is the place and the timestamp of a record. Its zero value stands for no record.
-type Stamp struct {
-	Offset int64
-	Time   time.Time
-}
 
 // PartitionWrites has the facts about the latest records of a partition.
 type PartitionWrites struct {
 	ID, Leader int32
 	Start, End int64
+	// Local is the first offset on the leader's disk, 0 before Kafka 3.5. Newest is one of the records from there on.
+	Local int64
 	// FirstRecent is the first record with a timestamp in the window or after it.
-	FirstRecent Stamp
+	FirstRecent history.Stamp
 	// Newest is the first record with the highest timestamp. Brokers before Kafka 3.0 do not report it.
-	Newest Stamp
+	Newest history.Stamp
 }
 
 // TopicWrites has the partitions that could be read. Err says why others are missing.
@@ -69,6 +66,7 @@ func (c *Client) readWrites(ctx context.Context, names []string, window time.Dur
 	c.repeat(ctx, func() (again bool) {
 		topics := c.DescribeTopics(ctx, names)
 		answers := writeAnswers{
+			local:  c.askSpecial(ctx, topics, earliestLocal, earliestLocalVersion),
 			start:  c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest)),
 			end:    c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest)),
 			recent: c.askLeaders(ctx, topics, sameTime(topics, time.Now().Add(-window).UnixMilli())),
@@ -86,7 +84,7 @@ func (c *Client) readWrites(ctx context.Context, names []string, window time.Dur
 
 // writeAnswers has the responses of the leaders, by their IDs.
 type writeAnswers struct {
-	start, end, recent, newest map[int32]*leaderCall
+	local, start, end, recent, newest map[int32]*leaderCall
 }
 
 func (a writeAnswers) of(topic TopicDescription) TopicWrites {
@@ -99,24 +97,28 @@ func (a writeAnswers) of(topic TopicDescription) TopicWrites {
 		if errors.Is(newestErr, ErrUnsupported) {
 			newestErr = nil
 		}
+		local, localErr := blockOf(a.local[p.Leader], topic.Name, p.Partition)
+		if errors.Is(localErr, ErrUnsupported) {
+			localErr = nil
+		}
 
-		if err := cmp.Or(startErr, endErr, recentErr, newestErr); err != nil {
+		if err := cmp.Or(startErr, endErr, recentErr, newestErr, localErr); err != nil {
 			found.Err = cmp.Or(found.Err, err)
 			continue
 		}
 		found.Partitions = append(found.Partitions, PartitionWrites{
-			ID: p.Partition, Leader: p.Leader, Start: start.Offset, End: end.Offset,
+			ID: p.Partition, Leader: p.Leader, Start: start.Offset, End: end.Offset, Local: local.Offset,
 			FirstRecent: stampOf(recent), Newest: stampOf(newest),
 		})
 	}
 	return found
 }
 
-func stampOf(block sarama.OffsetResponseBlock) Stamp {
+func stampOf(block sarama.OffsetResponseBlock) history.Stamp {
 	if block.Offset < 0 || block.Timestamp <= 0 {
-		return Stamp{}
+		return history.Stamp{}
 	}
-	return Stamp{Offset: block.Offset, Time: time.UnixMilli(block.Timestamp)}
+	return history.Stamp{Offset: block.Offset, Time: time.UnixMilli(block.Timestamp)}
 }
 
 const (
@@ -129,12 +131,22 @@ const (
 type Producer struct {
 	Last    time.Time
 	Records int64
+	// IsTransactional says that it has begun or ended a transaction there.
+	IsTransactional bool
 }
 
-// Producers returns those that the leader of a partition remembers (DescribeProducers 61).
-func (c *Client) Producers(ctx context.Context, leader Replica) ([]Producer, error) {
-	states, err := c.describeProducers(ctx, leader.Broker, leader.Topic, []int32{leader.Partition})
-	return convert(states[leader.Partition], func(p sarama.ProducerState) Producer {
-		return Producer{Last: time.UnixMilli(p.LastTimestamp), Records: int64(p.LastSequence) + 1}
-	}), err
+// Producers returns those that a leader remembers, by partition (DescribeProducers 61).
+func (c *Client) Producers(ctx context.Context, leader int32, topic string, partitions []int32) (map[int32][]Producer, error) {
+	states, err := c.describeProducers(ctx, leader, topic, partitions)
+
+	producers := make(map[int32][]Producer, len(states))
+	for id, ofPartition := range states {
+		producers[id] = convert(ofPartition, func(p sarama.ProducerState) Producer {
+			return Producer{
+				Last: time.UnixMilli(p.LastTimestamp), Records: int64(p.LastSequence) + 1,
+				IsTransactional: p.CoordinatorEpoch >= 0 || p.CurrentTxnStartOffset >= 0,
+			}
+		})
+	}
+	return producers, err
 }

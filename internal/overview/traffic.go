@@ -4,7 +4,6 @@ package overview
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -135,18 +134,6 @@ func changeOf(was, now leaderLog) change {
 		c.hasBytes = c.hasBytes && now.Start == was.Start
 	}
 	return c
-}
-
-// IsIdle reports whether no log has changed between the readings.
-func (m *TrafficMeter) IsIdle() bool {
-	return !slices.ContainsFunc(m.intervals, func(i interval) bool {
-		for _, c := range i.changes {
-			if c.bytes != 0 || c.records != 0 {
-				return true
-			}
-		}
-		return false
-	})
 }
 
 // Traffic returns the mean rates of the last half minute, or nil before the second reading.

@@ -77,13 +77,14 @@ func TestRatesAreThoseOfTheLastHalfMinute(t *testing.T) {
 
 	meter, s := measure(states...)
 	want := map[int32]BrokerTraffic{1: {In: 100, AsLeader: 100}, 2: {In: 100}}
-	if got := meter.Traffic().ByBroker(s.Topics); !maps.Equal(got, want) || meter.IsIdle() {
+	if got := meter.Traffic().ByBroker(s.Topics); !maps.Equal(got, want) {
 		t.Errorf("The brokers have %v", got)
 	}
 }
 
 func TestCopiesAreNoTraffic(t *testing.T) {
-	if meter, _ := measure(logState{1, 100, 0, -1}, logState{1, 100, 0, 10}); !meter.IsIdle() {
-		t.Error("A partition whose follower catches up is not idle")
+	meter, s := measure(logState{1, 100, 0, -1}, logState{1, 100, 0, 10})
+	if got := meter.Traffic().ByBroker(s.Topics); !maps.Equal(got, map[int32]BrokerTraffic{1: {}, 2: {}}) {
+		t.Errorf("A partition whose follower catches up has the traffic %v", got)
 	}
 }

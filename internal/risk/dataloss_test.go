@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
 )
 
 // kafkaDefaults returns the layers of a broker without dynamic configs.
@@ -187,7 +189,12 @@ func TestSizesIncludeTieredStorage(t *testing.T) {
 		"end, all is local":        {[]Partition{{End: 6000, Bytes: 1}}, ends, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			records := Records{Partitions: c.partitions}.WithTieredSizes()
+			var logs []history.Log
+			for i, p := range c.partitions {
+				c.partitions[i].ID = int32(i)
+				logs = append(logs, history.Log{Partition: int32(i), Local: p.Local, End: p.End, Bytes: p.Bytes})
+			}
+			records := Records{Partitions: c.partitions}.WithTieredSizes(logs)
 			expectLoss(t, lossOf(tiered, c.set).Findings(records), c.risk, c.says)
 		})
 	}

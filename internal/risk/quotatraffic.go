@@ -95,6 +95,10 @@ func (w Writers) missing() string {
 	reason := w.NotRead
 	for _, topic := range slices.Sorted(maps.Keys(w.Writes)) {
 		reason = cmp.Or(reason, w.Writes[topic].NotRead, w.Writes[topic].SizesNotRead)
+		if reason == "" && slices.ContainsFunc(w.Writes[topic].observe(), observed.hidesRecordSize) {
+			reason = fmt.Sprintf("all records of topic %q are in tiered storage, whose sizes brokers do not show. "+
+				"Compare the rate with the metrics of the brokers.", topic)
+		}
 	}
 	return reason
 }
@@ -117,8 +121,8 @@ func (w Writers) busiest() userLoad {
 	for _, user := range slices.Sorted(maps.Keys(w.Topics)) {
 		byBroker := map[int32]userLoad{}
 		for _, topic := range w.Topics[user] {
-			for _, p := range w.Writes[topic].Partitions {
-				rate := observed{p, w.Writes[topic].At}.rate()
+			for _, p := range w.Writes[topic].observe() {
+				rate := p.rate()
 				if rate == 0 {
 					continue
 				}
@@ -146,6 +150,6 @@ func (p observed) rate() float64 {
 	if last.IsZero() {
 		last = p.readAt
 	}
-	share := float64(p.End-max(p.FirstRecent.Offset, p.Start)) / float64(p.End-p.Start)
-	return share * float64(p.Bytes) / min(max(last.Sub(p.FirstRecent.Time), quotaWindow), RecentWindow).Seconds()
+	bytes := max(p.log().BytesFrom(p.FirstRecent.Offset, p.recordSize), 0) // Writers.missing reports an unknown size
+	return bytes / min(max(last.Sub(p.FirstRecent.Time), quotaWindow), RecentWindow).Seconds()
 }

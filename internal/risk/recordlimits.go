@@ -34,19 +34,9 @@ var limitRules = []limitRule{
 	{timestampDifference, recordAge, tooFarAhead},
 }
 
-// observed has the facts about one partition, and the time at which they were read.
-type observed struct {
-	PartitionWrites
-	readAt time.Time
-}
-
-func (p observed) writes() Writes {
-	return Writes{Partitions: []PartitionWrites{p.PartitionWrites}, At: p.readAt}
-}
-
 // LimitKeys returns the topic configs that RecordLimits reads.
 func LimitKeys() []string {
-	keys := []string{timestampType, Compression, segmentBytes}
+	keys := []string{timestampType, Compression, segmentBytes, cleanupPolicy}
 	for _, rule := range limitRules {
 		keys = append(keys, rule.key)
 	}
@@ -70,6 +60,7 @@ type RecordLimits struct {
 type limit struct {
 	value, segmentBytes int64
 	isRecompressed      bool
+	isCompacted         bool
 }
 
 type loweredLimit struct {
@@ -125,7 +116,10 @@ func (c ConfigChange) loweredLimits() []loweredLimit {
 		isIgnored := rule.key != maxMessageBytes && !checksTimestamps(c)
 
 		if isNumber && will < was && will >= rule.floor.works && !isIgnored {
-			value := limit{value: will, segmentBytes: segment, isRecompressed: Recompresses(c.was(Compression))}
+			value := limit{
+				value: will, segmentBytes: segment,
+				isRecompressed: Recompresses(c.was(Compression)), isCompacted: mayInclude(c.was(cleanupPolicy), "compact"),
+			}
 			lowered = append(lowered, loweredLimit{limit: value, rule: i, difference: c.difference(rule.key)})
 		}
 	}
@@ -173,12 +167,12 @@ func (l RecordLimits) Findings(w Writes) []Finding {
 // effect describes one partition that certainly exceeds the limit, or else one that may.
 func (l loweredLimit) effect(w Writes) (Effect, bool) {
 	doubt, missing := "", w.NotRead
-	for _, p := range w.Partitions {
+	for _, p := range w.observe() {
 		if !slices.Contains(l.leaders, p.Leader) && !slices.Contains(l.leaders, AnyBroker) {
 			continue
 		}
 
-		reason, certain := limitRules[l.rule].judge(l.limit, observed{p, w.At})
+		reason, certain := limitRules[l.rule].judge(l.limit, p)
 		if certain {
 			return Effect{Difference: l.difference, Reason: reason}, true
 		}
@@ -200,14 +194,13 @@ func LimitsNotRead(object, title, reason string) Finding {
 	return NotChecked(Outage, object, "whether the new limits of "+title+" reject records", reason)
 }
 
-// tooLarge: a producer can split a batch, but not a record. Gaps from compaction, transaction markers and tiered storage
-// only lower the bytes per offset, so an average above the limit shows records that are too large. Brokers also compare
-// the limit with the batch that arrives, which may be larger than the one that they store.
+// tooLarge: a producer can split a batch, but not a record. Gaps from compaction and transaction markers only lower the
+// bytes per offset, so an average above the limit shows records that are too large.
 func tooLarge(l limit, p observed) (string, bool) {
 	if p.End <= p.Start {
 		return "", false
 	}
-	stored, proven, writes := p.Bytes/(p.End-p.Start), p.leastRecordSize(l.segmentBytes), p.writes()
+	stored, proven, writes := int64(p.recordSize), p.log().LeastRecordSize(l.segmentBytes), p.writes()
 
 	switch {
 	case proven > l.value && writes.Recent():
@@ -216,13 +209,36 @@ func tooLarge(l limit, p observed) (string, bool) {
 	case stored > l.value:
 		return fmt.Sprintf("Partition %d stores %s for each of its records. If producers still write records of this size, "+
 			"Kafka rejects them.", p.ID, display.Bytes(stored)), false
-	case l.isRecompressed && writes.MaybeRecent():
-		return "Brokers compress the records again (" + Compression + "), so the stored sizes do not show how large a batch " +
-			"is when it arrives. Kafka rejects a batch that arrives with more bytes than the limit.", false
+	case writes.MaybeRecent():
+		return hiddenSize(l, p), false
 	default:
 		return "", false
 	}
 }
+
+// hiddenSize returns why the records of a partition can exceed a limit although the bytes per offset do not, or "".
+func hiddenSize(l limit, p observed) string {
+	const rejects = " Kafka rejects a record with more bytes than the limit."
+	isTransactional := func(producer Producer) bool { return producer.IsTransactional }
+
+	switch {
+	case l.isRecompressed:
+		return "Brokers compress the records again (" + Compression + "), so the stored sizes do not show how large a batch " +
+			"is when it arrives. Kafka rejects a batch that arrives with more bytes than the limit."
+	case l.isCompacted:
+		return "Compaction leaves gaps in the offsets, so the stored sizes do not show how large the records are." + rejects
+	case p.hidesRecordSize():
+		return "All records are in tiered storage, whose sizes brokers do not show." + rejects
+	case p.markersMayHide(l) && (p.ProducersNotRead || slices.ContainsFunc(p.Producers, isTransactional)):
+		return fmt.Sprintf("Partition %d stores %s for each offset. If every second offset is the marker of a transaction, "+
+			"its records are twice as large.", p.ID, display.Bytes(int64(p.recordSize))) + rejects
+	default:
+		return ""
+	}
+}
+
+// markersMayHide reports whether the records exceed a size limit if each has a transaction of its own.
+func (p observed) markersMayHide(l limit) bool { return 2*p.recordSize > float64(l.value) }
 
 // beyond returns a limit in milliseconds, with the tolerance for clocks.
 func beyond(limit int64) time.Duration {
@@ -232,6 +248,12 @@ func beyond(limit int64) time.Duration {
 
 // tooOld: old timestamps may be those of an idle partition. Kafka does not store when a record arrived.
 func tooOld(l limit, p observed) (string, bool) {
+	// Brokers report the newest timestamp only of local records.
+	if p.isOnlyRemote() && (p.FirstRecent.Time.IsZero() || p.readAt.Sub(p.FirstRecent.Time) > beyond(l.value)) {
+		return fmt.Sprintf("All records of partition %d are in tiered storage, whose newest timestamp brokers do not show. "+
+			"If producers write older timestamps than the limit allows, Kafka rejects their records.", p.ID), false
+	}
+
 	age := p.readAt.Sub(p.Newest.Time)
 	if p.Newest.Time.IsZero() || age <= beyond(l.value) {
 		return "", false
@@ -271,9 +293,18 @@ func (p observed) recordsAhead(limit int64) int64 {
 	return count
 }
 
-// NeedsProducers reports whether PartitionWrites.Producers can settle a doubt.
-func (p PartitionWrites) NeedsProducers(now time.Time) bool {
-	return p.Newest.Time.Sub(now) > clockTolerance && p.Newest.Offset < p.End-1
+// NeedProducers returns the partitions in which PartitionWrites.Producers can settle a doubt, by their leader.
+func (l RecordLimits) NeedProducers(w Writes) map[int32][]int32 {
+	byLeader := map[int32][]int32{}
+	for _, p := range w.observe() {
+		isAhead := p.Newest.Time.Sub(w.At) > clockTolerance && p.Newest.Offset < p.End-1
+		mayHideSize := func(o loweredLimit) bool { return o.isSize() && p.markersMayHide(o.limit) && p.writes().MaybeRecent() }
+
+		if isAhead || slices.ContainsFunc(l.lowered, mayHideSize) {
+			byLeader[p.Leader] = append(byLeader[p.Leader], p.ID)
+		}
+	}
+	return byLeader
 }
 
 // furthest returns the record with the highest timestamp that the brokers show.

@@ -63,7 +63,17 @@ func TestRecordLimits(t *testing.T) {
 	}
 	oneBatch := newest(0, day)
 	oneBatch.Producers = []Producer{{Last: oneBatch.Newest.Time, Records: 10}}
-	zstd := Values{Compression: "zstd"}
+	zstd, compact := Values{Compression: "zstd"}, Values{cleanupPolicy: "compact,delete"}
+	tiered := func(local int64, p PartitionWrites) PartitionWrites { p.Local = local; return p }
+	remote := func(age time.Duration) PartitionWrites {
+		return PartitionWrites{Local: 100, End: 100, FirstRecent: stampAt(0, -age)}
+	}
+	by := func(producer Producer, p PartitionWrites) PartitionWrites {
+		p.Producers = []Producer{producer}
+		return p
+	}
+	half, unread := written(0, 20, 2e6), written(0, 20, 2e6)
+	unread.ProducersNotRead = true
 
 	for name, c := range map[string]struct {
 		own     Values
@@ -80,6 +90,19 @@ func TestRecordLimits(t *testing.T) {
 		"recompressed":              {zstd, size, written(0, 10, 500), "note"},
 		"recompressed, and large":   {zstd, size, written(0, 10, 2e6), outage},
 		"recompressed, and idle":    {zstd, size, PartitionWrites{End: 10, Bytes: 500}, ""},
+		"tiered, large":             {nil, size, tiered(90, written(0, 100, 2e6)), outage},
+		"tiered, small":             {nil, size, tiered(90, written(0, 100, 500)), ""},
+		"nothing local":             {nil, size, remote(time.Minute), "note"},
+		"nothing local, and idle":   {nil, size, PartitionWrites{Local: 100, End: 100}, ""},
+		"nothing local, and old":    {nil, old, PartitionWrites{Local: 100, End: 100}, "note"},
+		"nothing local, and young":  {nil, old, remote(time.Minute), ""},
+		"compacted":                 {compact, size, written(0, 1000, 2e6), "note"},
+		"compacted, and large":      {compact, size, written(0, 10, 2e6), outage},
+		"compacted, and idle":       {compact, size, PartitionWrites{End: 1000, Bytes: 2e6}, ""},
+		"half are markers":          {nil, size, by(Producer{IsTransactional: true}, half), "note"},
+		"half may be markers":       {nil, size, unread, "note"},
+		"no markers":                {nil, size, by(Producer{}, half), ""},
+		"markers of small records":  {nil, size, by(Producer{IsTransactional: true}, written(0, 40, 2e6)), ""},
 		"higher size":               {nil, "max.message.bytes=2000000", written(0, 10, 3e7), ""},
 		"size below the floor":      {nil, "max.message.bytes=10", written(0, 10, 2e6), ""},
 		"old records":               {nil, old, newest(9, -day), "note"},
@@ -98,6 +121,33 @@ func TestRecordLimits(t *testing.T) {
 		if got := verdicts(limitsOf(c.own, c.configs).Findings(writes)); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestProducersAreReadOnlyForADoubt(t *testing.T) {
+	recent := stampAt(0, 0)
+	writes := Writes{At: planTime, Partitions: []PartitionWrites{
+		{ID: 0, Leader: 1, End: 10, Bytes: 6e5, FirstRecent: recent},
+		{ID: 1, Leader: 1, End: 10, Bytes: 5e5, FirstRecent: recent},
+		{ID: 2, Leader: 1, End: 10, Bytes: 6e5},
+		{ID: 3, Leader: 2, End: 10, Bytes: 10, Newest: stampAt(0, time.Hour)},
+	}}
+
+	if got := fmt.Sprint(limitsOf(nil, "max.message.bytes=102400").NeedProducers(writes)); got != "map[1:[0] 2:[3]]" {
+		t.Errorf("The partitions by leader are %s", got)
+	}
+}
+
+func TestQuotaUsesTheSizeOfLocalRecords(t *testing.T) {
+	change := QuotaChange{Entity: "app", Will: map[string]float64{ProducerRate: 5000}}
+	verdict := func(local, bytes int64) string {
+		p := PartitionWrites{Local: local, End: 3600, Bytes: bytes, FirstRecent: stampAt(0, -time.Hour)}
+		writes := map[string]Writes{"t": {Partitions: []PartitionWrites{p}, At: planTime}}
+		return verdicts(change.TrafficFindings(Writers{Topics: map[string][]string{"app": {"t"}}, Writes: writes}))
+	}
+
+	if got := []string{verdict(3500, 1e6), verdict(3500, 1e5), verdict(3600, 0)}; strings.Join(got, ",") != "note,,outage:quota/app?" {
+		t.Errorf("10 kB/s, 1 kB/s, and nothing local: %q", got)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
 )
 
 // Records has the facts about the records of a topic.
@@ -87,27 +88,27 @@ func (r Records) amount() string {
 	return fmt.Sprintf("%s (about %s)", text, display.Bytes(bytes))
 }
 
+// HasRemote reports whether some records are known to be only in tiered storage.
+func (r Records) HasRemote() bool {
+	return slices.ContainsFunc(r.Partitions, func(p Partition) bool { return p.Local > p.Start })
+}
+
 // WithTieredSizes returns the records with sizes that include tiered storage. Brokers report only local sizes, so it
-// takes the other records to be as large as the local ones. Without local records, the size is unknown.
-func (r Records) WithTieredSizes() Records {
-	var bytes, count float64
-	for _, p := range r.Partitions {
-		if p.Bytes > 0 && p.Local >= 0 && p.Local < p.End {
-			bytes, count = bytes+float64(p.Bytes), count+float64(p.End-max(p.Local, p.Start))
-		}
+// takes the other records to be as large as those in the leaders' logs. Without any, the size is unknown.
+func (r Records) WithTieredSizes(logs []history.Log) Records {
+	sizes := make(map[int32]float64, len(logs))
+	for i, size := range history.RecordSizes(logs) {
+		sizes[logs[i].Partition] = size
 	}
 
 	r.Partitions = slices.Clone(r.Partitions)
 	for i, p := range r.Partitions {
-		remote := float64(p.Local - p.Start)
-		switch {
-		case p.Bytes < 0 || p.End == p.Start || p.Local >= 0 && remote <= 0:
-		case p.Local < 0 || count == 0:
+		switch size, isRead := sizes[p.ID]; {
+		case p.End == p.Start || p.Local >= 0 && p.Local <= p.Start:
+		case p.Local < 0 || !isRead:
 			r.Partitions[i].Bytes = -1
-		case p.Local < p.End:
-			r.Partitions[i].Bytes += int64(remote * float64(p.Bytes) / float64(p.End-p.Local))
 		default:
-			r.Partitions[i].Bytes += int64(remote * bytes / count)
+			r.Partitions[i].Bytes = int64(history.Log{Start: p.Start, End: p.End}.BytesFrom(p.Start, size))
 		}
 	}
 	return r

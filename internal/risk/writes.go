@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
 )
 
 // RecentWindow is how long a record counts as recent.
@@ -24,13 +25,57 @@ type Writes struct {
 	SizesNotRead string
 }
 
-// WithSizes returns a copy with the bytes of each partition, and the reason why some may be missing.
-func (w Writes) WithSizes(bytes map[int32]int64, notRead string) Writes {
-	w.Partitions, w.SizesNotRead = slices.Clone(w.Partitions), notRead
+// Logs has the logs of a topic on their leaders. NotRead says why some are missing, with the remedy.
+type Logs struct {
+	Partitions []history.Log
+	NotRead    string
+}
+
+// WithSizes returns a copy with the bytes of each partition, and with the offsets that they belong to.
+func (w Writes) WithSizes(logs Logs) Writes {
+	byID := make(map[int32]history.Log, len(logs.Partitions))
+	for _, log := range logs.Partitions {
+		byID[log.Partition] = log
+	}
+
+	w.Partitions, w.SizesNotRead = slices.Clone(w.Partitions), logs.NotRead
 	for i, p := range w.Partitions {
-		w.Partitions[i].Bytes = bytes[p.ID]
+		if log, isRead := byID[p.ID]; isRead {
+			p.Start, p.Local, p.End, p.Bytes = log.Start, log.Local, max(p.End, log.End), log.Bytes
+			w.Partitions[i] = p
+		}
 	}
 	return w
+}
+
+// observed has the facts about one partition, and the time at which they were read.
+type observed struct {
+	PartitionWrites
+	readAt time.Time
+	// recordSize is the partition's element of history.RecordSizes.
+	recordSize float64
+}
+
+func (w Writes) observe() []observed {
+	logs := make([]history.Log, len(w.Partitions))
+	for i, p := range w.Partitions {
+		logs[i] = p.log()
+	}
+
+	all := make([]observed, len(logs))
+	for i, size := range history.RecordSizes(logs) {
+		all[i] = observed{PartitionWrites: w.Partitions[i], readAt: w.At, recordSize: size}
+	}
+	return all
+}
+
+func (p observed) writes() Writes {
+	return Writes{Partitions: []PartitionWrites{p.PartitionWrites}, At: p.readAt}
+}
+
+// hidesRecordSize reports whether the partition may be in use, and no local record of the topic shows a size.
+func (p observed) hidesRecordSize() bool {
+	return p.recordSize == history.Unknown && p.isOnlyRemote() && p.writes().MaybeRecent()
 }
 
 // PartitionWrites has the facts about one partition.
@@ -42,26 +87,29 @@ type PartitionWrites struct {
 	FirstRecent Stamp
 	// Newest is the first record with the highest timestamp. Brokers before Kafka 3.0 do not report it.
 	Newest Stamp
-	// Producers are the idempotent ones. They are read only if NeedsProducers says so, and if the principal may.
-	Producers []Producer
-	// Bytes is the size of the largest replica, 0 if it is unknown. Writes.WithSizes sets it.
+	// Producers are the idempotent ones. They are read only if RecordLimits.NeedProducers names the partition.
+	// ProducersNotRead says that this has failed.
+	Producers        []Producer
+	ProducersNotRead bool
+	// Local is that of history.Log.
+	Local int64
+	// Bytes is the size on the leader's disk, 0 if it is unknown. Writes.WithSizes sets it.
 	Bytes int64
 }
 
-// leastRecordSize returns a size that the stored records certainly have on average. After DeleteRecords, which Kafka
-// Streams sends all the time, the first segment still has the bytes of records before the start offset.
-func (p PartitionWrites) leastRecordSize(segmentBytes int64) int64 {
-	least := p.Bytes / max(p.End, 1)
-	if segmentBytes > 0 {
-		least = max(least, (p.Bytes-segmentBytes)/max(p.End-p.Start, 1))
-	}
-	return least
+// isOnlyRemote reports whether the partition has records, and all of them only in tiered storage.
+func (p PartitionWrites) isOnlyRemote() bool { return p.Local > p.Start && p.Local >= p.End }
+
+func (p PartitionWrites) log() history.Log {
+	return history.Log{Partition: p.ID, Start: p.Start, Local: p.Local, End: p.End, Bytes: p.Bytes}
 }
 
 // Producer has the last timestamp of a producer in a partition, and the number of its records there.
 type Producer struct {
 	Last    time.Time
 	Records int64
+	// IsTransactional says that it has begun or ended a transaction there.
+	IsTransactional bool
 }
 
 // Stamp is the place and the timestamp of a record. Its zero value stands for no record.

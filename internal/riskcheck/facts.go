@@ -30,7 +30,9 @@ type Facts struct {
 	sizes        lazy.Cell[partitionSizes]
 	groupIndex   lazy.Cell[groupIndex]
 	writeReader  lazy.Cell[*kafkaapi.WriteReader]
-	writes       knownWrites
+	writes       knownTopics[risk.Writes]
+	logReader    lazy.Cell[*kafkaapi.LogReader]
+	logs         knownTopics[risk.Logs]
 	quotas       lazy.Cell[allQuotas]
 
 	allTopics       lazy.Cell[topicNames]

@@ -3,6 +3,7 @@
 package riskcheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -90,7 +91,16 @@ func (f *Facts) addLocal(ctx context.Context, loss risk.Loss, records *risk.Reco
 			records.Partitions[i].Local = first
 		}
 	}
-	*records = records.WithTieredSizes()
+
+	// A follower can have many more local bytes than the leader, whose offsets these are.
+	var logs risk.Logs
+	if records.HasRemote() {
+		logs = f.Logs(ctx, loss.Topic)[loss.Topic]
+	}
+	if loss.NeedsSizes() {
+		records.NotRead = cmp.Or(records.NotRead, logs.NotRead)
+	}
+	*records = records.WithTieredSizes(logs.Partitions)
 }
 
 func (f *Facts) addGroups(ctx context.Context, loss risk.Loss, records *risk.Records) {

@@ -14,14 +14,7 @@ import (
 // Writes returns whether and when topics got recent records, by name. It reads each topic once in a plan. A topic
 // that does not exist has no records.
 func (f *Facts) Writes(ctx context.Context, topics ...string) map[string]risk.Writes {
-	known := &f.writes
-	found, missing := known.get(topics)
-
-	for name, writes := range f.readWrites(ctx, missing) {
-		found[name] = writes
-		known.add(name, writes)
-	}
-	return found
+	return f.writes.read(ctx, topics, f.readWrites)
 }
 
 // readWrites asks the brokers.
@@ -35,7 +28,7 @@ func (f *Facts) readWrites(ctx context.Context, topics []string) map[string]risk
 		}
 		for _, p := range read.Partitions {
 			writes.Partitions = append(writes.Partitions, risk.PartitionWrites{
-				ID: p.ID, Leader: p.Leader, Start: p.Start, End: p.End,
+				ID: p.ID, Leader: p.Leader, Start: p.Start, End: p.End, Local: p.Local,
 				FirstRecent: risk.Stamp(p.FirstRecent), Newest: risk.Stamp(p.Newest),
 			})
 		}
@@ -44,20 +37,50 @@ func (f *Facts) readWrites(ctx context.Context, topics []string) map[string]risk
 	return found
 }
 
-// knownWrites has the topics that a plan has read. It is no lazy.Map, because one call reads many topics together.
-type knownWrites struct {
-	mu      sync.Mutex
-	byTopic map[string]risk.Writes
+// Logs returns the offsets and sizes of topics on their leaders, by name. It reads each topic once in a plan. A topic
+// that does not exist has no logs.
+func (f *Facts) Logs(ctx context.Context, topics ...string) map[string]risk.Logs {
+	return f.logs.read(ctx, topics, f.readLogs)
 }
 
-func (k *knownWrites) get(topics []string) (found map[string]risk.Writes, missing []string) {
+func (f *Facts) readLogs(ctx context.Context, topics []string) map[string]risk.Logs {
+	found := make(map[string]risk.Logs, len(topics))
+	for i, read := range f.logReader.Value(f.kafka.NewLogReader).Read(ctx, topics) {
+		logs := risk.Logs{Partitions: read.Logs}
+		if !errors.Is(read.Err, kafkaapi.ErrUnknownTopic) {
+			logs.NotRead = notRead(read.Err)
+		}
+		found[topics[i]] = logs
+	}
+	return found
+}
+
+// knownTopics has a fact of each topic that a plan has read. It is no lazy.Map, because one call reads many topics together.
+type knownTopics[Fact any] struct {
+	mu      sync.Mutex
+	byTopic map[string]Fact
+}
+
+// read returns the facts of the topics, and fetches those that it does not know.
+func (k *knownTopics[Fact]) read(
+	ctx context.Context, topics []string, fetch func(context.Context, []string) map[string]Fact,
+) map[string]Fact {
+	found, missing := k.get(topics)
+	for name, fact := range fetch(ctx, missing) {
+		found[name] = fact
+		k.add(name, fact)
+	}
+	return found
+}
+
+func (k *knownTopics[Fact]) get(topics []string) (found map[string]Fact, missing []string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	found = make(map[string]risk.Writes, len(topics))
+	found = make(map[string]Fact, len(topics))
 	for _, name := range topics {
-		if writes, isKnown := k.byTopic[name]; isKnown {
-			found[name] = writes
+		if fact, isKnown := k.byTopic[name]; isKnown {
+			found[name] = fact
 		} else {
 			missing = append(missing, name)
 		}
@@ -65,12 +88,12 @@ func (k *knownWrites) get(topics []string) (found map[string]risk.Writes, missin
 	return found, missing
 }
 
-func (k *knownWrites) add(topic string, writes risk.Writes) {
+func (k *knownTopics[Fact]) add(topic string, fact Fact) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
 	if k.byTopic == nil {
-		k.byTopic = map[string]risk.Writes{}
+		k.byTopic = map[string]Fact{}
 	}
-	k.byTopic[topic] = writes
+	k.byTopic[topic] = fact
 }

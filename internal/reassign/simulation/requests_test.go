@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	stored "github.com/kafka-layout/terraform-provider-kafka/internal/history"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/clusterbalance"
 )
@@ -320,7 +321,18 @@ func (c *cluster) alter(a kafkaapi.Alteration) {
 	c.configs[a.Entity].add(time.Now(), configs)
 }
 
-// LogRanges returns no offsets. The logs of the model never shrink, so their sizes show the write rates.
-func (c *cluster) LogRanges(context.Context, []kafkaapi.TopicDescription) map[kafkaapi.Replica]kafkaapi.LogRange {
-	return nil
+// History shows a day of the usual writes of each partition that has a leader, in records of one byte.
+func (c *cluster) History(_ context.Context, topics []kafkaapi.TopicDescription) []kafkaapi.TopicLogs {
+	defer c.look()()
+
+	all := make([]kafkaapi.TopicLogs, len(topics))
+	for i, topic := range topics {
+		for _, p := range c.topics[topic.Name] {
+			if p.leader >= 0 {
+				bytes, first := p.written*int64(stored.Period.Seconds()), stored.Stamp{Time: time.Now().Add(-stored.Period)}
+				all[i].Logs = append(all[i].Logs, stored.Log{Partition: p.number, End: bytes, Bytes: bytes, First: first})
+			}
+		}
+	}
+	return all
 }

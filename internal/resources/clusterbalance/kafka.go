@@ -19,7 +19,7 @@ type Kafka interface {
 	Abilities() kafkaapi.Abilities
 	Awaited() kafkaapi.Awaited
 	MayAlterCluster(ctx context.Context) (bool, error)
-	LogRanges(ctx context.Context, topics []kafkaapi.TopicDescription) map[kafkaapi.Replica]kafkaapi.LogRange
+	History(ctx context.Context, topics []kafkaapi.TopicDescription) []kafkaapi.TopicLogs
 	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
 	WithConfiguredCordons(ctx context.Context, responses []kafkaapi.BrokerLogDirs) []kafkaapi.BrokerLogDirs
 	ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (map[string]map[int32]error, error)

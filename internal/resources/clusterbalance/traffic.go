@@ -6,69 +6,40 @@ import (
 	"context"
 	"time"
 
+	"github.com/hashicorp/terraform-plugin-log/tflog"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
-const (
-	// idleTime is how long no log may change for a cluster to count as idle. With the reading that follows, an idle
-	// cluster costs less than a second.
-	idleTime = 700 * time.Millisecond
-	// trafficTime is how long a busy cluster is measured. That gives rates within a few percent.
-	trafficTime = 5 * time.Second
-	// trafficPause lies between two readings. Retention and compaction spoil only the interval in which they run.
-	trafficPause = time.Second
-	// trafficTimeout ends the measurement if brokers are slow.
-	trafficTimeout = 9 * time.Second
-)
+// trafficTimeout limits the reading of the rates. Lookups in tiered storage can be slow.
+const trafficTimeout = 10 * time.Second
 
-// measureTraffic returns the write rates after a snapshot. It returns nil for an idle cluster, and leaves out the
-// rates that it cannot read.
-func measureTraffic(ctx context.Context, kafka Kafka, s overview.Snapshot) overview.Traffic {
+// readTraffic returns the write rates of the last day, without those that it cannot read in time. It returns nil for a
+// cluster that got no records.
+func readTraffic(ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescription) overview.Traffic {
 	ctx, cancel := context.WithTimeout(ctx, trafficTimeout)
 	defer cancel()
-	if isIdle(ctx, kafka, s) {
+
+	traffic, isIdle, now := overview.Traffic{}, true, time.Now()
+	for t, found := range kafka.History(ctx, topics) {
+		if found.Err != nil {
+			tflog.Warn(ctx, "write rates are unknown", map[string]any{"topic": topics[t].Name, "error": found.Err.Error()})
+		}
+		for i, rate := range history.Rates(found.Logs, now) {
+			if rate != history.Unknown {
+				traffic[overview.PartitionID{Topic: topics[t].Name, Number: found.Logs[i].Partition}] = rate
+				isIdle = isIdle && rate == 0
+			}
+		}
+	}
+
+	if isIdle {
 		return nil
 	}
-
-	var meter overview.TrafficMeter
-	start := time.Now()
-	_ = poll.Until(ctx, trafficPause, trafficPause, func() (bool, error) { // at the timeout, the readings so far count
-		if next := withSizes(ctx, kafka, s); ctx.Err() == nil {
-			meter.Record(next, kafka.LogRanges(ctx, s.Topics))
-		}
-		return time.Since(start) >= trafficTime, nil
-	})
-	return meter.Traffic()
-}
-
-// isIdle reports whether no log changes for a moment after a snapshot.
-func isIdle(ctx context.Context, kafka Kafka, s overview.Snapshot) bool {
-	var meter overview.TrafficMeter
-	meter.Record(s, nil)
-
-	select {
-	case <-time.After(time.Until(s.At.Add(idleTime))):
-		meter.Record(withSizes(ctx, kafka, s), nil)
-	case <-ctx.Done():
-	}
-	return meter.IsIdle()
-}
-
-// withSizes returns a snapshot with the present sizes. It does not ask a broker that has not responded, because that
-// would take all the time.
-func withSizes(ctx context.Context, kafka Kafka, s overview.Snapshot) overview.Snapshot {
-	var brokers []int32
-	for _, b := range s.LogDirs {
-		if b.Err == nil {
-			brokers = append(brokers, b.Broker)
-		}
-	}
-
-	s.At = time.Now()
-	s.LogDirs = kafka.DescribeAllReplicas(ctx, brokers)
-	return s
+	return traffic
 }
 
 // withTraffic returns the same work with the moves and leaders that also even out the write rates. It returns the
@@ -78,7 +49,7 @@ func (a *applying) withTraffic(ctx context.Context, w *work) *work {
 		return w
 	}
 	if !a.hasMeasured {
-		a.traffic, a.hasMeasured = measureTraffic(ctx, a.kafka, w.snapshot), true
+		a.traffic, a.hasMeasured = readTraffic(ctx, a.kafka, w.snapshot.Topics), true
 	}
 	if len(a.traffic) == 0 {
 		return w

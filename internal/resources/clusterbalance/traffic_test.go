@@ -3,113 +3,83 @@
 package clusterbalance_test
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"slices"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// Broker 3 is new. Small topics have all the traffic, and the busiest of them are on broker 1.
-func TestBalanceEvensOutTraffic(t *testing.T) {
-	testbed.Slow(t, "the apply measures the write rates for five seconds")
+// load is a topic with one replica on a broker. Its weight is the share of each partition in the records of the last day.
+type load struct {
+	partitions, broker int32
+	weight             int
+}
+
+// withHistory creates topics that nobody writes to now. Large ones were idle for a day, and the busiest of the small
+// ones are on broker 1. Broker 3 has none.
+func (h harness) withHistory() map[string]load {
+	loads := map[string]load{"idle-1": {6, 1, 0}, "idle-2": {6, 2, 0}, "hot": {6, 1, 8}, "warm": {6, 1, 2}, "cold": {6, 2, 1}}
+	for i := range 6 {
+		loads[fmt.Sprint("single-", i)] = load{1, 1, 1 + 3*i}
+	}
+
+	for name, l := range loads {
+		old := testbed.Records{Count: 100, Bytes: 1000, Age: 48 * time.Hour}
+		if l.weight == 0 {
+			old.Count = 1200
+		}
+		h.Cluster.CreateTopicOn(h.t, h.prefix+name, slices.Repeat([][]int32{{l.broker}}, int(l.partitions))...)
+		h.Cluster.ProduceRecords(h.t, h.prefix+name, l.partitions, old, testbed.Records{Count: l.weight, Bytes: 1000, Age: 9 * time.Hour})
+	}
+	return loads
+}
+
+func TestBalanceEvensOutTheTrafficOfTheLastDay(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, testbed.Shared(t))
+	loads := h.withHistory()
 
-	for id := range int32(2) {
-		h.Cluster.Produce(t, h.topic(fmt.Sprint("idle-", id), 6, id+1), 6, 1<<20)
-	}
-	weights := map[string]int{h.topic("hot", 6, 1): 8, h.topic("warm", 6, 1): 2, h.topic("cold", 6, 2): 1}
-	for i := range 6 {
-		weights[h.topic(fmt.Sprint("single-", i), 1, 1)] = 1 + 3*i
-	}
-
-	stop := h.startTraffic(weights)
 	r := h.Create(typeName, values{})
 	h.expectNoChanges(r, values{})
-	stop()
 
-	in, total := h.recordsByBroker(weights)
-	t.Logf("The records of the brokers are %v", in)
+	in, total, lists := counts{}, 0, h.spread().Lists
+	for name, l := range loads {
+		for p := range l.partitions {
+			in[lists[fmt.Sprintf("%s%s-%d", h.prefix, name, p)][0]] += l.weight
+			total += l.weight
+		}
+	}
 	for id := range int32(3) {
-		if off := math.Abs(3*float64(in[id+1])/float64(total) - 1); off > 0.15 {
-			t.Errorf("Broker %d is %.0f %% from the mean", id+1, 100*off)
+		if off := math.Abs(3*float64(in[id+1])/float64(total) - 1); off > 0.1 {
+			t.Errorf("Broker %d is %.0f %% from the mean: %v", id+1, 100*off, in)
 		}
 	}
 
-	defer h.startTraffic(map[string]int{h.prefix + "cold": 8})()
+	t.Log("Traffic alone starts no balance, and a plan does not read it.")
+	h.Cluster.ProduceRecords(t, h.prefix+"cold", 1, testbed.Records{Count: 50, Bytes: 1000})
+	h.Requests.Reset()
 	h.expectNoChanges(r, values{})
-}
-
-// startTraffic writes so many small records to each partition of the topics, again and again.
-func (h harness) startTraffic(weights map[string]int) (stop func()) {
-	client, err := h.Cluster.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerBatchCompression(kgo.NoCompression()))
-	if err != nil {
-		h.t.Fatal(err)
-	}
-
-	partitions := h.partitionsOf(weights)
-	write := func(ctx context.Context) {
-		var records []*kgo.Record
-		for _, p := range partitions {
-			for range weights[p.topic] {
-				records = append(records, &kgo.Record{Topic: p.topic, Partition: p.number, Value: make([]byte, 200)})
-			}
-		}
-		client.ProduceSync(ctx, records...) // the test counts the records that have arrived
-	}
-	write(h.t.Context())
-
-	ctx, cancel := context.WithCancel(h.t.Context())
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		defer client.Close()
-		for ticks := time.Tick(250 * time.Millisecond); ctx.Err() == nil; <-ticks {
-			write(ctx)
-		}
-	}()
-	return func() {
-		cancel()
-		<-done
+	if n := h.Requests.Count(kmsg.ListOffsets.Int16()); n > 0 {
+		t.Errorf("The plan sent %d ListOffsets", n)
 	}
 }
 
-type placedPartition struct {
-	topic    string
-	number   int32
-	replicas []int32
-}
+func TestBalanceGoesOnWithoutRates(t *testing.T) {
+	testbed.Slow(t, "the apply waits ten seconds for the rates")
+	t.Parallel()
+	h := newHarness(t, testbed.Shared(t))
+	h.withHistory()
 
-func (h harness) partitionsOf(topics map[string]int) (partitions []placedPartition) {
-	lists := h.spread().Lists
-	for topic := range topics {
-		for p := int32(0); lists[fmt.Sprintf("%s-%d", topic, p)] != nil; p++ {
-			partitions = append(partitions, placedPartition{topic, p, slices.Clone(lists[fmt.Sprintf("%s-%d", topic, p)])})
+	defer h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
+		if q.Key == kmsg.ListOffsets.Int16() && q.Broker == 2 {
+			return testbed.NoAnswer()
 		}
-	}
-	return partitions
-}
-
-// recordsByBroker returns the records of the topics in the replicas of each broker, and in all.
-func (h harness) recordsByBroker(topics map[string]int) (byBroker map[int32]int64, total int64) {
-	byBroker = map[int32]int64{}
-	for _, p := range h.partitionsOf(topics) {
-		ends, err := h.Cluster.Admin(h.t).ListEndOffsets(h.t.Context(), p.topic)
-		end, _ := ends.Lookup(p.topic, p.number)
-		if err != nil || end.Err != nil {
-			h.t.Fatal(err, end.Err)
-		}
-
-		for _, id := range p.replicas {
-			byBroker[id], total = byBroker[id]+end.Offset, total+end.Offset
-		}
-	}
-	return byBroker, total
+		return testbed.Forward()
+	})()
+	h.expectNoChanges(h.Create(typeName, values{}), values{})
 }

@@ -54,3 +54,36 @@ func (c *Cluster) Commit(t testing.TB, group, topic string, offsets ...int64) {
 	}
 	t.Cleanup(func() { _, _ = admin.DeleteGroup(context.Background(), group) }) // it may have members by then
 }
+
+// Records describes equal records without keys.
+type Records struct {
+	// Count is their number in each partition, and Bytes the size of each value.
+	Count, Bytes int
+	// Age is that of their timestamps.
+	Age time.Duration
+}
+
+// ProduceRecords writes records without compression to each of the partitions 0 to partitions-1.
+func (c *Cluster) ProduceRecords(t testing.TB, topic string, partitions int32, records ...Records) {
+	t.Helper()
+	client, err := c.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	if err != nil {
+		t.Fatalf("Make a producer: %v", err)
+	}
+	defer client.Close()
+
+	ctx, cancel := context.WithTimeout(t.Context(), produceTimeout)
+	defer cancel()
+	for _, r := range records { // one after the other, so that no batch has two ages
+		var all []*kgo.Record
+		value, at := make([]byte, r.Bytes), time.Now().Add(-r.Age)
+		for p := range partitions {
+			for range r.Count {
+				all = append(all, &kgo.Record{Topic: topic, Partition: p, Value: value, Timestamp: at})
+			}
+		}
+		if err := client.ProduceSync(ctx, all...).FirstErr(); err != nil {
+			t.Fatalf("Write to topic %q: %v", topic, err)
+		}
+	}
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package kafkaapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
+)
+
+// TopicLogs has the logs of the partitions that could be read. Err says why others are missing.
+type TopicLogs struct {
+	Logs []history.Log
+	Err  error
+}
+
+// LogReader reads the offsets and sizes of logs on their leaders, without history.Log.First. Concurrent calls share
+// requests.
+type LogReader struct {
+	batches batching.Batcher[string, TopicLogs]
+}
+
+// NewLogReader returns a reader that repeats its requests while a leader has just changed.
+func (c *Client) NewLogReader() *LogReader {
+	send := func(ctx context.Context, names []string) (found []TopicLogs) {
+		c.repeat(ctx, func() (again bool) {
+			topics := c.DescribeTopics(ctx, names)
+			found = c.readLogs(ctx, topics, nil)
+			for i, topic := range topics {
+				again = again || len(topic.Partitions) > 0 && isNewLeader(found[i].Err)
+			}
+			return again
+		})
+		return found
+	}
+
+	return &LogReader{batches: batching.Batcher[string, TopicLogs]{
+		Doing:   waiting[string](opListOffsets),
+		Workers: 1,
+		Start:   c.transport.Start,
+		Send:    send,
+		Fit:     atMost[string](maxNames),
+		Key:     func(name string) any { return name }, // a request can name a partition only once
+	}}
+}
+
+// Read returns a result for each topic, in the same order.
+func (r *LogReader) Read(ctx context.Context, topics []string) []TopicLogs {
+	found, errs := r.batches.DoAll(ctx, topics)
+	for i, err := range errs {
+		found[i].Err = cmp.Or(err, found[i].Err)
+	}
+	return found
+}
+
+// History returns the logs of the topics with their first records of the last history.Period, in the same order. When
+// the context ends, it returns those that it has read. It does not ask again if a leader has changed.
+func (c *Client) History(ctx context.Context, topics []TopicDescription) []TopicLogs {
+	return c.readLogs(ctx, topics, sameTime(topics, time.Now().Add(-history.Period).UnixMilli()))
+}
+
+// readLogs asks each leader on its own, so that one which hangs does not hold up the others. since has a timestamp for
+// each topic, or is nil.
+func (c *Client) readLogs(ctx context.Context, topics []TopicDescription, since map[string]int64) []TopicLogs {
+	byLeader := map[int32]*leaderLogs{}
+	var reading sync.WaitGroup
+	for leader, led := range splitByLeader(topics) {
+		read := &leaderLogs{}
+		byLeader[leader] = read
+		reading.Go(func() { *read = c.readLeaderLogs(ctx, leader, led, since) })
+	}
+	reading.Wait()
+
+	return convert(topics, func(topic TopicDescription) TopicLogs {
+		found := TopicLogs{Err: topic.Err}
+		for _, p := range topic.Partitions {
+			log, err := orZero(byLeader[p.Leader]).of(Replica{Topic: topic.Name, Partition: p.Partition, Broker: p.Leader})
+			if found.Err = cmp.Or(found.Err, err); err == nil {
+				found.Logs = append(found.Logs, log)
+			}
+		}
+		return found
+	})
+}
+
+// splitByLeader returns for each broker the topics with only the partitions that it leads.
+func splitByLeader(topics []TopicDescription) map[int32][]TopicDescription {
+	all := map[int32][]TopicDescription{}
+	for _, topic := range topics {
+		led := map[int32][]PartitionDescription{}
+		for _, p := range topic.Partitions {
+			if p.Leader >= 0 {
+				led[p.Leader] = append(led[p.Leader], p)
+			}
+		}
+		for leader, partitions := range led {
+			all[leader] = append(all[leader], TopicDescription{Name: topic.Name, Partitions: partitions})
+		}
+	}
+	return all
+}
+
+// leaderLogs has the responses of one leader. Its zero value stands for a partition without one.
+type leaderLogs struct {
+	local, start, end, first *leaderCall
+	sizes                    map[Replica]int64
+	// err ended the reading.
+	err error
+}
+
+// readLeaderLogs reads the sizes after the first offsets and before the last ones. Segments that go and records that
+// arrive in between can then only lower the bytes per offset.
+func (c *Client) readLeaderLogs(ctx context.Context, leader int32, topics []TopicDescription, since map[string]int64) leaderLogs {
+	var read leaderLogs
+	read.local = c.askSpecial(ctx, topics, earliestLocal, earliestLocalVersion)[leader]
+	if err := read.local.err; err != nil && !errors.Is(err, ErrUnsupported) {
+		return leaderLogs{err: err}
+	}
+	read.start = c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest))[leader]
+
+	dirs := c.DescribeLogDirs(ctx, []int32{leader}, PartitionsOf(topics))
+	if err := dirs[0].Err; err != nil {
+		return leaderLogs{err: fmt.Errorf("sizes of partitions: %w", err)}
+	}
+	read.sizes = SizesOf(dirs)
+
+	read.end = c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest))[leader]
+	read.first = c.askLeaders(ctx, topics, since)[leader]
+	return read
+}
+
+func (l leaderLogs) of(leader Replica) (history.Log, error) {
+	if l.err != nil {
+		return history.Log{}, l.err
+	}
+
+	start, startErr := blockOf(l.start, leader.Topic, leader.Partition)
+	end, endErr := blockOf(l.end, leader.Topic, leader.Partition)
+	local, localErr := blockOf(l.local, leader.Topic, leader.Partition)
+	if errors.Is(localErr, ErrUnsupported) { // this Kafka is older than tiered storage
+		localErr = nil
+	}
+	log := history.Log{Partition: leader.Partition, Start: start.Offset, End: end.Offset, Local: local.Offset, Bytes: l.sizes[leader]}
+
+	err := cmp.Or(startErr, endErr, localErr)
+	if err != nil || l.first == nil {
+		return log, err
+	}
+	first, err := blockOf(l.first, leader.Topic, leader.Partition)
+	log.First = stampOf(first)
+	return log, err
+}
