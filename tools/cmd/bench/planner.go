@@ -80,13 +80,20 @@ func seeded(seed int) *rand.Rand {
 	return rand.New(rand.NewPCG(uint64(seed)+1, 0)) //nolint:gosec // The clusters must be repeatable.
 }
 
-func medianOf[Figure plannerFigure | trafficFigure](runs []Figure, number func(Figure) float64) float64 {
-	slices.SortFunc(runs, func(x, y Figure) int { return cmp.Compare(number(x), number(y)) })
-	return number(runs[len(runs)/2])
+// medianOf returns the middle number, or the mean of the two in the middle.
+func medianOf(numbers []float64) float64 {
+	sorted := slices.Sorted(slices.Values(numbers))
+	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
 func medianFigure(name string, runs []plannerFigure) plannerFigure {
-	of := func(number func(plannerFigure) float64) float64 { return medianOf(runs, number) }
+	of := func(number func(plannerFigure) float64) float64 {
+		var numbers []float64
+		for _, f := range runs {
+			numbers = append(numbers, number(f))
+		}
+		return medianOf(numbers)
+	}
 
 	return plannerFigure{
 		Case:       name,

@@ -4,143 +4,196 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
+	"time"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 const (
 	trafficTableName = "traffic"
 	// trafficSeeds is higher than plannerSeeds, because a few busy topics decide each figure.
-	trafficSeeds = 9
+	trafficSeeds = 10
 )
 
 // trafficCase is a kind of cluster whose traffic does not follow its sizes.
 type trafficCase struct {
 	name string
 	// brokers are all brokers, of which the first used have replicas.
-	brokers, used, partitions int
-	// busyAreShort gives the busy topics a retention of 1 to 6 hours.
+	brokers, used, topics int
+	// sigma is the standard deviation of the logarithm of the topics' rates.
+	sigma float64
+	// retentionHours are drawn from for each topic.
+	retentionHours []int
+	// busyAreShort gives the busy topics a retention of 1 or 6 hours.
 	busyAreShort bool
+	// hasBackfill makes one topic of 50 write a backfill.
+	hasBackfill bool
+	// hasLargeSegments lets logs outlast their retention. Otherwise they end exactly there.
+	hasLargeSegments bool
 }
+
+const (
+	caseUsualTraffic = "200 topics"
+	caseLongLogs     = "all keep a day or more"
+)
 
 func trafficCases() []trafficCase {
+	usual := trafficCase{
+		brokers: 9, used: 6, topics: 200, sigma: 1.5, hasBackfill: true,
+		retentionHours: []int{1, 6, 24, 3 * 24, 7 * 24, 7 * 24, 14 * 24, 30 * 24},
+	}
+	variant := func(name string, change func(c *trafficCase)) trafficCase {
+		c := usual
+		c.name = name
+		change(&c)
+		return c
+	}
+
 	return []trafficCase{
-		{name: "6 to 9 brokers", brokers: 9, used: 6, partitions: 2500},
-		{name: "busy topics keep 1 to 6 hours", brokers: 9, used: 6, partitions: 2500, busyAreShort: true},
-		{name: "600 partitions", brokers: 9, used: 6, partitions: 600},
+		variant(caseUsualTraffic, func(*trafficCase) {}),
+		variant("no backfill", func(c *trafficCase) { c.hasBackfill = false }),
+		variant(caseLongLogs, func(c *trafficCase) { c.retentionHours = c.retentionHours[2:] }),
+		variant("segments of 1 GiB", func(c *trafficCase) { c.hasLargeSegments = true }),
+		variant("busy topics keep 1 or 6 hours", func(c *trafficCase) { c.busyAreShort = true }),
+		variant("σ = 2", func(c *trafficCase) { c.sigma = 2 }),
+		variant("50 topics", func(c *trafficCase) { c.topics = 50 }),
 	}
 }
 
-// build returns the topics of zipfTopics with lognormal rates. A size is the rate times the retention,
-// which is between an hour and 30 days. A tenth of the topics are compacted and keep ten minutes' worth.
-func (c trafficCase) build(random *rand.Rand) (plannerInput, error) {
-	// With this sigma, the sizes alone leave about the traffic that they left in the comparison with
-	// Cruise Control.
-	const medianRate, sigma = 10_000, 1.5
+// trafficCluster is a cluster whose topics have their true mean rates.
+type trafficCluster struct {
+	plannerInput
+	// stored are the rates that the provider reads from the logs.
+	stored map[string][]float64
+}
 
-	in, err := grown(rackedBrokers(c.brokers, 3), c.used, c.partitions)(random)
-	for _, name := range slices.Sorted(maps.Keys(in.topics)) {
-		topic, deviations := in.topics[name], random.NormFloat64()
-		hours := math.Pow(30*24, random.Float64())
-		switch {
-		case random.IntN(10) == 0:
-			hours = 1.0 / 6
-		case c.busyAreShort && deviations > 1:
-			hours = math.Pow(6, random.Float64())
+// build returns a cluster with the options of kafka_cluster_balance. Busy topics tend to have more
+// partitions, and the rates of a topic's partitions differ by about a fifth.
+func (c trafficCase) build(random *rand.Rand) (trafficCluster, error) {
+	const medianRate = 50_000
+	partitionCounts := []int{1, 3, 6, 6, 12, 12, 24, 48}
+
+	in := plannerInput{topics: map[string]placement.Topic{}, brokers: rackedBrokers(c.brokers, 3), options: placement.DefaultOptions()}
+	in.options.NegligibleBytes, in.options.EqualLeaders, in.options.AvoidWithoutRack = 1<<20, true, true
+	cluster := trafficCluster{plannerInput: in, stored: map[string][]float64{}}
+
+	now, peakHoursAgo := time.Unix(1e9, 0), 24*random.Float64()
+	for range c.topics {
+		name, deviations := fmt.Sprint("topic-", random.Int64()), random.NormFloat64()
+		rank := int(4 + 1.3*deviations + random.NormFloat64())
+		partitions := partitionCounts[min(max(rank, 0), len(partitionCounts)-1)]
+
+		a, err := placement.Spread(name, partitions, 3, in.brokers[:c.used])
+		if err != nil {
+			return cluster, err
+		}
+		topic := placement.Topic{Assignment: a}
+		for range a {
+			topic.Rates = append(topic.Rates, medianRate*math.Exp(c.sigma*deviations+0.2*random.NormFloat64())/float64(partitions))
 		}
 
-		for p := range topic.Assignment {
-			rate := medianRate * math.Exp(sigma*deviations) * (0.8 + 0.4*random.Float64())
-			topic.Rates, topic.Sizes[p] = append(topic.Rates, rate), int64(rate*hours*3600)
+		hours := c.retentionHours
+		if c.busyAreShort && deviations > 1 {
+			hours = hours[:2]
 		}
-		in.topics[name] = topic
+		traffic := newDay(random, peakHoursAgo)
+		if random.IntN(50) == 0 && c.hasBackfill {
+			traffic.backfill()
+		}
+
+		var logs []history.Log
+		retention := 60 * hours[random.IntN(len(hours))]
+		for _, rate := range topic.Rates {
+			minutes := retention
+			if c.hasLargeSegments {
+				minutes += oldestSegmentMinutes(random, rate)
+			}
+			l := traffic.log(rate, minutes, now)
+			logs, topic.Sizes = append(logs, l), append(topic.Sizes, l.Bytes)
+		}
+		in.topics[name], cluster.stored[name] = topic, history.Rates(logs, now)
 	}
-	return in, err
+	return cluster, nil
 }
 
-// reading returns the rates of a topic as the planner gets them.
-type reading struct {
-	name string
-	of   func(random *rand.Rand, rates []float64) []float64
-}
+// rateSource says which rates the planner gets.
+type rateSource string
 
-func noRates(*rand.Rand, []float64) []float64 { return nil }
+const (
+	noRates     rateSource = "none"
+	exactRates  rateSource = "exact"
+	storedRates rateSource = "history"
+)
 
-func exactRates(_ *rand.Rand, rates []float64) []float64 { return rates }
-
-// noisyRates makes each rate 30 % too high or too low. A tenth of the topics seem to have no traffic.
-func noisyRates(random *rand.Rand, rates []float64) []float64 {
-	read := make([]float64, len(rates))
-	if random.IntN(10) > 0 {
-		for p, rate := range rates {
-			read[p] = rate * []float64{0.7, 1.3}[random.IntN(2)]
-		}
+// balanced returns the topics after a balance, with their true rates.
+func (c trafficCluster) balanced(source rateSource) (map[string]placement.Topic, error) {
+	read := make(map[string]placement.Topic, len(c.topics))
+	for name, topic := range c.topics {
+		topic.Rates = map[rateSource][]float64{exactRates: topic.Rates, storedRates: c.stored[name]}[source]
+		read[name] = topic
 	}
-	return read
+
+	next, err := placement.RebalanceCluster(read, c.brokers, c.options)
+	return reassigned(c.topics, next), err
 }
 
-// trafficFigure is the quality of a plan by the true rates.
+// trafficFigure is the quality of the plans for one kind of cluster, by the true rates. Each list has a
+// number for each seed.
 type trafficFigure struct {
-	Case, Rates string
+	Case  string
+	Rates rateSource
 	// In, LeaderIn and Bytes are the largest relative distance of a broker from its share.
-	In, LeaderIn, Bytes float64
-	// Copied are the bytes to copy, divided by the lower bound.
-	Copied float64
+	In, LeaderIn, Bytes []float64
+	// Loss is how much larger In or LeaderIn is than without rates.
+	Loss []float64
+	// Copied are the bytes to copy, divided by those without rates, which a plan shows.
+	Copied []float64
 }
 
-// measureTraffic returns the medians of each case, with no rates, exact ones and noisy ones.
+// measureTraffic returns three figures for each case: without rates, with exact ones and with stored ones.
 func measureTraffic(cases []trafficCase, seeds int) ([]trafficFigure, error) {
 	var figures []trafficFigure
 	for _, c := range cases {
-		for _, r := range []reading{{"none", noRates}, {"exact", exactRates}, {"noisy", noisyRates}} {
-			var runs []trafficFigure
-			for seed := range seeds {
-				before, after, err := c.balance(seed, r)
-				if err != nil {
-					return nil, fmt.Errorf("%s: %w", c.name, err)
-				}
-
-				quality := before.qualityOf(after)
-				in, leaderIn := trafficOf(after)
-				runs = append(runs, trafficFigure{
-					In: before.worst(in), LeaderIn: before.worst(leaderIn), Bytes: quality.Bytes, Copied: quality.Copied,
-				})
+		rows := []trafficFigure{{Case: c.name, Rates: noRates}, {Case: c.name, Rates: exactRates}, {Case: c.name, Rates: storedRates}}
+		for seed := range seeds {
+			if err := c.measure(seed, rows); err != nil {
+				return nil, fmt.Errorf("%s: %w", c.name, err)
 			}
-
-			figures = append(figures, trafficFigure{
-				Case:     c.name,
-				Rates:    r.name,
-				In:       medianOf(runs, func(f trafficFigure) float64 { return f.In }),
-				LeaderIn: medianOf(runs, func(f trafficFigure) float64 { return f.LeaderIn }),
-				Bytes:    medianOf(runs, func(f trafficFigure) float64 { return f.Bytes }),
-				Copied:   medianOf(runs, func(f trafficFigure) float64 { return f.Copied }),
-			})
 		}
+		figures = append(figures, rows...)
 	}
 	return figures, nil
 }
 
-// balance returns a cluster and its topics after a balance. Both have the true rates.
-func (c trafficCase) balance(seed int, r reading) (plannerInput, map[string]placement.Topic, error) {
-	random := seeded(seed)
-	in, err := c.build(random)
+// measure adds the numbers of the next seed to each figure. The first figure is the one without rates.
+func (c trafficCase) measure(seed int, figures []trafficFigure) error {
+	cluster, err := c.build(seeded(seed))
 	if err != nil {
-		return in, nil, err
+		return err
 	}
 
-	read := maps.Clone(in.topics)
-	for _, name := range slices.Sorted(maps.Keys(read)) {
-		topic := read[name]
-		topic.Rates = r.of(random, topic.Rates)
-		read[name] = topic
-	}
+	var planned float64
+	for i := range figures {
+		f, without := &figures[i], &figures[0]
+		after, err := cluster.balanced(f.Rates)
+		if err != nil {
+			return err
+		}
 
-	next, err := placement.RebalanceCluster(read, in.brokers, in.options)
-	return in, reassigned(in.topics, next), err
+		quality := cluster.qualityOf(after)
+		if f == without {
+			planned = quality.Copied
+		}
+		in, leaderIn := trafficOf(after)
+		f.In, f.LeaderIn = append(f.In, cluster.worst(in)), append(f.LeaderIn, cluster.worst(leaderIn))
+		f.Loss = append(f.Loss, max(f.In[seed]-without.In[seed], f.LeaderIn[seed]-without.LeaderIn[seed], 0))
+		f.Bytes, f.Copied = append(f.Bytes, quality.Bytes), append(f.Copied, quality.Copied/planned)
+	}
+	return nil
 }
 
 // trafficOf returns the bytes per second that each broker receives, in all and as a leader.
@@ -159,10 +212,14 @@ func trafficOf(topics map[string]placement.Topic) (in, leaderIn perBroker) {
 
 // trafficTable returns the table of README.md in this directory.
 func trafficTable(figures []trafficFigure) string {
+	percent := func(numbers []float64) string {
+		return fmt.Sprintf("%.1f / %.1f %%", 100*medianOf(numbers), 100*slices.Max(numbers))
+	}
+
 	var rows []string
 	for _, f := range figures {
-		rows = append(rows, fmt.Sprintf("%s | %s | %.1f %% | %.1f %% | %.1f %% | %.2f",
-			f.Case, f.Rates, 100*f.In, 100*f.LeaderIn, 100*f.Bytes, f.Copied))
+		rows = append(rows, fmt.Sprintf("%s | %s | %s | %s | %.1f | %s | %.2f",
+			f.Case, f.Rates, percent(f.In), percent(f.LeaderIn), 100*slices.Max(f.Loss), percent(f.Bytes), slices.Max(f.Copied)))
 	}
-	return markdownTable("cluster | rates | bytes in | bytes in as leader | bytes on disk | copied / bound", rows)
+	return markdownTable("cluster | rates | bytes in | bytes in as leader | worst loss | bytes on disk | copied / plan", rows)
 }
