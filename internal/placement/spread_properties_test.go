@@ -74,8 +74,13 @@ func TestSpreadIsAsEvenAsBruteForce(t *testing.T) {
 
 // The numbers of replicas and leaders per broker differ by less than 20 %.
 func TestThousandSmallTopicsAreSpreadEvenly(t *testing.T) {
+	counts := []int{3, 4, 5, 6, 9, 12, 60}
+	if testing.Short() {
+		counts = counts[:4]
+	}
+
 	for _, format := range []string{"topic-%d", "orders.%04d", "tenant%d-events", "t%d.v2", "a%[1]d-%[1]d"} {
-		for _, brokers := range []int{3, 4, 5, 6, 9, 12, 60} {
+		for _, brokers := range counts {
 			for _, racks := range []int{1, 3} {
 				if brokers%racks != 0 {
 					continue // racks of different size: not even
