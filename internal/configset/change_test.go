@@ -114,3 +114,37 @@ func TestManagedDropsUnmanagedKeys(t *testing.T) {
 		t.Error("Managed changed the state")
 	}
 }
+
+func TestOnlyAChangeWithoutKeysIsEmpty(t *testing.T) {
+	sets, deletes := Change{Set: map[string]string{"a": "1"}}, Change{Delete: []string{"a"}}
+	if !(Change{}).Empty() || sets.Empty() || deletes.Empty() {
+		t.Errorf("Empty is %t without keys, %t with a value, and %t with a deletion", Change{}.Empty(), sets.Empty(), deletes.Empty())
+	}
+}
+
+func TestCreateWritesEachValueThatTheEntityMayLack(t *testing.T) {
+	own := entriesOf(Entry{Name: "same", Value: "1"}, Entry{Name: "other", Value: "2"}, Entry{Name: "hidden", Hidden: true})
+	desired := Desired{Config: map[string]string{"same": "1", "other": "1", "hidden": "", "absent": ""}}
+
+	if change, _ := ForCreate(own, desired, Unmanaged{}); !slices.Equal(change.Keys(), []string{"absent", "hidden", "other"}) {
+		t.Errorf("The change is %v", change)
+	}
+}
+
+func TestManagedKeepsOrdinaryAndDeclaredKeys(t *testing.T) {
+	state := State{Config: m("ordinary", "1", "tool.declared", "1", "tool.other", "1"), DeclaredKeys: []string{"tool.declared"}}
+
+	managed := sortedKeys(state.Managed(state.Config, Unmanaged{Patterns: Globs{"tool.*"}}))
+	if !slices.Equal(managed, []string{"ordinary", "tool.declared"}) {
+		t.Errorf("The managed keys are %q", managed)
+	}
+}
+
+func TestCannotResetNamesOnlyKeysThatWereGivenUp(t *testing.T) {
+	state := State{Config: m("gone", "1", "kept", "1", "foreign", "1", "ordinary", "1"), DeclaredKeys: []string{"gone", "kept", "ordinary"}}
+	desired, unmanaged := Desired{Config: map[string]string{"kept": "1"}}, Unmanaged{NotResettable: []string{"gone", "kept", "foreign"}}
+
+	if keys := state.CannotReset(desired, unmanaged); !slices.Equal(keys, []string{"gone"}) {
+		t.Errorf("The keys are %q", keys)
+	}
+}

@@ -88,3 +88,9 @@ func TestCheckBrokerDoesNotTrustEveryReadOnlyFlag(t *testing.T) {
 		}
 	}
 }
+
+func TestOldBrokersDescribeNoTypes(t *testing.T) {
+	if (Definitions{"a": {}}).HasTypes() || !(Definitions{"a": {}, "b": {Type: Long}}).HasTypes() {
+		t.Error("HasTypes has the wrong result")
+	}
+}

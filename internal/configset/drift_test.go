@@ -40,6 +40,8 @@ func TestRefresh(t *testing.T) {
 			State{Config: m("confluent.x", "2"), DeclaredKeys: []string{"confluent.x"}}},
 		{"a declared throttle with a hidden value keeps its value", State{Config: m(throttle, "0:1"), DeclaredKeys: []string{throttle}}, entriesOf(Entry{Name: throttle, Hidden: true}),
 			State{Config: m(throttle, "0:1"), DeclaredKeys: []string{throttle}}},
+		{"a declared throttle that is not hidden shows its drift", State{Config: m(throttle, "0:1"), DeclaredKeys: []string{throttle}}, entriesOf(Entry{Name: throttle, Value: "*"}),
+			State{Config: m(throttle, "*"), DeclaredKeys: []string{throttle}}},
 		{"a declared key of a pattern with a hidden value is shown by name", State{Config: m("confluent.x", "1"), DeclaredKeys: []string{"confluent.x"}}, entriesOf(Entry{Name: "confluent.x", Hidden: true}),
 			State{Config: m(), SensitiveKeys: []string{"confluent.x"}, DeclaredKeys: []string{"confluent.x"}}},
 		{"a key that became unmanaged and is not declared disappears", State{Config: m("confluent.x", "1"), DeclaredKeys: []string{}}, entriesOf(Entry{Name: "confluent.x", Value: "1"}),

@@ -132,3 +132,9 @@ func TestSameEquality(t *testing.T) {
 		}
 	}
 }
+
+func TestTextThatIsNoNumberIsNotZero(t *testing.T) {
+	if Equal(Long, "0", "none") || Equal(Long, "none", "0") {
+		t.Error(`"none" equals 0`)
+	}
+}

@@ -2,7 +2,11 @@
 
 package configset
 
-import "testing"
+import (
+	"maps"
+	"slices"
+	"testing"
+)
 
 func TestBrokerKeyType(t *testing.T) {
 	described := map[string]Type{"num.io.threads": Int, "ssl.keystore.password": Password, "sasl.jaas.config": Password, "max.connections": Int}
@@ -21,6 +25,7 @@ func TestBrokerKeyType(t *testing.T) {
 		{"listener.name.external.ssl.keystore.passwort", Unknown, false},
 		{"listener.name.external", Unknown, false},
 		{"custom.plugin.key", Unknown, false},
+		{"plain.sasl.jaas.config", Unknown, false},
 	} {
 		if got, known := BrokerKeyType(c.key, described); got != c.t || known != c.known {
 			t.Errorf("BrokerKeyType(%q) = %d, %v", c.key, got, known)
@@ -63,6 +68,7 @@ func TestGlobs(t *testing.T) {
 		{"*.ms", "retention.ms", true},
 		{"retention.ms", "local.retention.ms", false},
 		{"[ab].x", "b.x", true},
+		{"a/b", "a\uE000b", false},
 	} {
 		if got := (Globs{c.pattern}).Match(c.key); got != c.want {
 			t.Errorf("%q matches %q: %v", c.pattern, c.key, got)
@@ -80,7 +86,7 @@ func TestGlobs(t *testing.T) {
 
 func TestNearest(t *testing.T) {
 	known := []string{"retention.ms", "retention.bytes", "segment.ms", "num.io.threads", "cleanup.policy"}
-	for name, want := range map[string]string{"retention.mss": "retention.ms", "num.io.thread": "num.io.threads", "cleanup-policy": "cleanup.policy", "completely.different.thing": ""} {
+	for name, want := range map[string]string{"retention.mss": "retention.ms", "num.io.thread": "num.io.threads", "cleanup-policy": "cleanup.policy", "segmnt.m": "segment.ms", "segmt.m": "", "completely.different.thing": ""} {
 		if got, _ := Nearest(name, known); got != want {
 			t.Errorf("Nearest(%q) = %q, want %q", name, got, want)
 		}
@@ -99,5 +105,27 @@ func TestCutListener(t *testing.T) {
 		if listener, rest := CutListener(key, []string{"APP", "APP.EU", "TLS"}); [2]string{listener, rest} != want {
 			t.Errorf("%s: %q and %q, want %q", key, listener, rest, want)
 		}
+	}
+}
+
+func TestExactGlobs(t *testing.T) {
+	for key, want := range map[string]Globs{
+		"":          nil,
+		"a.b é":     {"a.b é"},
+		`a*?[\`:     {`a\*\?\[\\`},
+		" ":         {`\ `},
+		"e\u0301":   {"e\\\u0301"},
+		"1 \u212B.": {"1 ?."},
+	} {
+		if got := ExactGlobs([]string{key}); !slices.Equal(got, want) || key != "" && !got.Match(key) {
+			t.Errorf("%q has the patterns %q, want %q", key, got, want)
+		}
+	}
+}
+
+func TestByListener(t *testing.T) {
+	got := ByListener("internal://:9092, EXTERNAL:SSL,other://host:1\n")
+	if want := map[string]string{"INTERNAL": ":9092", "EXTERNAL": "SSL", "OTHER": "host:1"}; !maps.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }

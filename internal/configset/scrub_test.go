@@ -51,3 +51,10 @@ func TestScrubFindsASecretWithoutItsLineBreaks(t *testing.T) {
 		t.Errorf("The text is %q", got)
 	}
 }
+
+func TestShortSecretStaysAsPartOfAWord(t *testing.T) {
+	const text = "a7 7z A7 7Z 07 79 é7"
+	if got := Scrub(text, []string{"7"}); got != text {
+		t.Errorf("The text is %q", got)
+	}
+}
