@@ -86,7 +86,7 @@ const (
 
 // readUnprotected finds out allow.everyone.if.no.acl.found. Brokers list it if it is set, but hide its value. For all
 // but super users, the response about a topic without ACLs shows the value.
-func readUnprotected(ctx context.Context, kafka *kafkaapi.Client, authorizer risk.Authorizer) (risk.Unprotected, error) {
+func readUnprotected(ctx context.Context, kafka cluster, authorizer risk.Authorizer) (risk.Unprotected, error) {
 	cluster, err := kafka.Cluster(ctx)
 	if err != nil || len(cluster.Brokers) == 0 {
 		return risk.Unreadable, cmp.Or(err, kafkaapi.ErrBrokerUnavailable)

@@ -7,6 +7,7 @@
 //	check.go          Change, and how a check of the list runs
 //	changes.go        the changes of configs and replicas that add up in one plan
 //	facts.go          Facts: the data that one plan reads once
+//	cluster.go        the requests that Facts may send
 //
 // Each kind of change has a file with the functions of its checks: topicconfigs.go, brokerconfigs.go, newconfigs.go,
 // deletion.go, replicas.go, partitions.go, quotas.go, credential.go and acl.go. The other files read facts:

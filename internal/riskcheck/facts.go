@@ -12,7 +12,7 @@ import (
 // exported method with a context is a reader. It reads its fact once, however many resources ask.
 type Facts struct {
 	// kafka is nil while the cluster's address is unknown. No reader is called then.
-	kafka    *kafkaapi.Client
+	kafka    cluster
 	settings Settings
 
 	changes plannedChanges
@@ -26,12 +26,12 @@ type Facts struct {
 
 	self         lazy.Cell[risk.Self]
 	brokerLayers lazy.Map[int32, brokerLayers]
-	offsetReader lazy.Cell[*kafkaapi.OffsetReader]
+	offsetReader lazy.Cell[offsetReader]
 	sizes        lazy.Cell[partitionSizes]
 	groupIndex   lazy.Cell[groupIndex]
-	writeReader  lazy.Cell[*kafkaapi.WriteReader]
+	writeReader  lazy.Cell[topicReader[kafkaapi.TopicWrites]]
 	writes       knownTopics[risk.Writes]
-	logReader    lazy.Cell[*kafkaapi.LogReader]
+	logReader    lazy.Cell[topicReader[kafkaapi.TopicLogs]]
 	logs         knownTopics[risk.Logs]
 	quotas       lazy.Cell[allQuotas]
 
@@ -54,5 +54,8 @@ type Settings struct {
 
 // NewFacts returns facts that have read nothing yet. kafka is nil while the cluster's address is unknown.
 func NewFacts(kafka *kafkaapi.Client, settings Settings) *Facts {
-	return &Facts{kafka: kafka, settings: settings}
+	if kafka == nil {
+		return &Facts{settings: settings}
+	}
+	return &Facts{kafka: realCluster{kafka}, settings: settings}
 }

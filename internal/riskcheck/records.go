@@ -51,7 +51,7 @@ func notRead(err error) string {
 	}
 }
 
-func (f *Facts) offsets() *kafkaapi.OffsetReader {
+func (f *Facts) offsets() offsetReader {
 	return f.offsetReader.Value(f.kafka.NewOffsetReader)
 }
 

@@ -20,7 +20,7 @@ func (f *Facts) Writes(ctx context.Context, topics ...string) map[string]risk.Wr
 // readWrites asks the brokers.
 func (f *Facts) readWrites(ctx context.Context, topics []string) map[string]risk.Writes {
 	found := make(map[string]risk.Writes, len(topics))
-	reader := f.writeReader.Value(func() *kafkaapi.WriteReader { return f.kafka.NewWriteReader(risk.RecentWindow) })
+	reader := f.writeReader.Value(func() topicReader[kafkaapi.TopicWrites] { return f.kafka.NewWriteReader(risk.RecentWindow) })
 	for i, read := range reader.Read(ctx, topics) {
 		writes := risk.Writes{At: read.At}
 		if !errors.Is(read.Err, kafkaapi.ErrUnknownTopic) {

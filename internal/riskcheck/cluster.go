@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"context"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+)
+
+// cluster has the methods of kafkaapi.Client that the readers call. None of them writes. Tests have a cluster in memory.
+type cluster interface {
+	Cluster(ctx context.Context) (kafkaapi.Cluster, error)
+	Identity(ctx context.Context) kafkaapi.Identity
+	ACLDialect() kafkaapi.ACLDialect
+	CapsMinInSync() bool
+	ForgetsTopicConfigs() (may, certainly bool)
+
+	DescribeConfigs(ctx context.Context, entities []kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) []kafkaapi.EntityConfigs
+	PrefetchedConfigs(ctx context.Context, entity kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) kafkaapi.EntityConfigs
+	AllACLs(ctx context.Context) ([]kafkaapi.ACL, error)
+	AllQuotas(ctx context.Context) (allQuotas, error)
+
+	TopicNames(ctx context.Context) ([]string, error)
+	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
+	DescribeAllReplicas(ctx context.Context, brokers []int32) []kafkaapi.BrokerLogDirs
+	NewOffsetReader() offsetReader
+	NewWriteReader(window time.Duration) topicReader[kafkaapi.TopicWrites]
+	NewLogReader() topicReader[kafkaapi.TopicLogs]
+
+	ConsumerGroups(ctx context.Context) ([]*kafkaapi.ConsumerGroup, error)
+	Producers(ctx context.Context, leader int32, topic string, partitions []int32) (map[int32][]kafkaapi.Producer, error)
+	EndsWithMarker(ctx context.Context, topic string, partitions []kafkaapi.PartitionDescription) (map[int32]bool, error)
+	TransactionalIDs(ctx context.Context) (map[int32][]string, error)
+	LastTransactions(ctx context.Context, coordinator int32, ids []string) ([]kafkaapi.Transaction, error)
+	MayDescribeTransactionalID(ctx context.Context, id string) (bool, error)
+}
+
+// offsetReader has the methods of kafkaapi.OffsetReader.
+type offsetReader interface {
+	Partitions(ctx context.Context, topic string) kafkaapi.TopicDescription
+	All(ctx context.Context, topic string) kafkaapi.TopicOffsets
+	NewerThan(ctx context.Context, topic string, maxAge int64) kafkaapi.TopicOffsets
+	Local(ctx context.Context, topic string) kafkaapi.TopicOffsets
+}
+
+// topicReader returns a fact for each topic, in the same order.
+type topicReader[Fact any] interface {
+	Read(ctx context.Context, topics []string) []Fact
+}
+
+// realCluster is a client that returns its readers as interfaces.
+type realCluster struct{ *kafkaapi.Client }
+
+func (c realCluster) NewOffsetReader() offsetReader { return c.Client.NewOffsetReader() }
+
+func (c realCluster) NewWriteReader(window time.Duration) topicReader[kafkaapi.TopicWrites] {
+	return c.Client.NewWriteReader(window)
+}
+
+func (c realCluster) NewLogReader() topicReader[kafkaapi.TopicLogs] { return c.Client.NewLogReader() }
