@@ -87,6 +87,10 @@ func TestCheckChangeReportsOnlyWhatGetsWorse(t *testing.T) {
 		{"uneven numbers that stay", Assignment{{1, 2}, {3}}, Assignment{{1, 2}, {2}}, nil, nil},
 		{"a new partition like another one", Assignment{{1, 2}, {3}}, Assignment{{1, 2}, {3}, {1}}, nil, nil},
 		{
+			"a new partition like no other", Assignment{{1}}, Assignment{{1}, {1, 2}}, nil,
+			[]found{{UnevenReplicationFactor, "Partitions have different numbers of replicas. 1 replica: partitions [0]; 2 replicas: partitions [1]."}},
+		},
+		{
 			"one partition gets more replicas", Assignment{{1}, {3}}, Assignment{{1, 2}, {3}}, nil,
 			[]found{{UnevenReplicationFactor, "Partitions have different numbers of replicas. 1 replica: partitions [1]; 2 replicas: partitions [0]."}},
 		},
