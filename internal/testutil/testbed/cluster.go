@@ -31,6 +31,7 @@ type runtime struct {
 	classPath  string
 	generation generation
 	policyJar  string // empty without a policy
+	storageJar string // empty without tiered storage
 	// jvmFlags are additional flags for all JVMs, serverFlags for those of the servers only.
 	jvmFlags, serverFlags []string
 	watchdog              *watchdog
@@ -96,7 +97,12 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 // startWith starts a cluster with the Java or the image of run.
 func startWith(ctx context.Context, o Options, run runtime) (c *Cluster, err error) {
 	if o.Policy {
-		if run.policyJar, err = policyJar(ctx); err != nil {
+		if run.policyJar, err = pluginJar(ctx, policyPlugin); err != nil {
+			return nil, err
+		}
+	}
+	if o.Tiered {
+		if run.storageJar, err = pluginJar(ctx, storagePlugin); err != nil {
 			return nil, err
 		}
 	}
@@ -131,7 +137,7 @@ func startOnce(ctx context.Context, o Options, run runtime) (*Cluster, error) {
 	if run.watchdog, err = startWatchdog(); err != nil {
 		return nil, err
 	}
-	c := &Cluster{options: o, id: newClusterID(), dir: dir, run: &run, release: release}
+	c := &Cluster{options: o.withTieredStorage(run.storageJar, dir), id: newClusterID(), dir: dir, run: &run, release: release}
 	if err := c.start(ctx); err != nil {
 		_, endErr := c.closeKeepingLogs()
 		return nil, errors.Join(fmt.Errorf("start Kafka %s: %w", o.Version, err), endErr)

@@ -9,7 +9,8 @@
 //
 // [Options] set the Kafka version (down to 2.2 with ZooKeeper), and add brokers, a separate
 // controller, listeners with TLS (package certs creates their keystores) or SASL (package oauth
-// issues tokens, [StartKDC] Kerberos tickets), an authorizer, properties and network proxies.
+// issues tokens, [StartKDC] Kerberos tickets), an authorizer, tiered storage, properties and network
+// proxies.
 //
 // [ProductionOptions] give a cluster with two log directories on each broker. [Cluster.FailLogDir] and
 // [Cluster.HoldOutOfSync] make replicas of a running broker unhealthy, until [Cluster.Repair].

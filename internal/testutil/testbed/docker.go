@@ -71,8 +71,10 @@ func (o Options) checkDocker() error {
 // ImageJars downloads everything that clusters in Docker need from Maven, and returns the class path
 // of [DefaultVersion] for building an image.
 func ImageJars(ctx context.Context) (string, error) {
-	if _, err := policyJar(ctx); err != nil {
-		return "", err
+	for _, plugin := range []string{policyPlugin, storagePlugin} {
+		if _, err := pluginJar(ctx, plugin); err != nil {
+			return "", err
+		}
 	}
 	return classPath(ctx, DefaultVersion)
 }

@@ -38,6 +38,9 @@ type Options struct {
 	ControllerProperties map[string]string
 	// Policy enables the AlterConfigPolicy in files/policy.
 	Policy bool
+	// Tiered enables tiered storage, with the plug-in in files/storage. Brokers then copy and delete
+	// segments within seconds. See [Cluster.WaitLocalStart].
+	Tiered bool
 	// Proxied adds a network proxy (toxiproxy) in front of the client listener of each broker. The
 	// brokers advertise the proxy.
 	Proxied bool

@@ -41,7 +41,7 @@ func startPod(ctx context.Context, run *runtime, dir string, ports map[int]nodeP
 	p := &pod{name: filepath.Base(dir)}
 	p.flags = []string{"--network", "container:" + p.name, "--pid", "container:" + p.name, "--user", user}
 	// Tests write keystores to temporary directories.
-	for _, path := range []string{os.TempDir(), dir, run.policyJar} {
+	for _, path := range []string{os.TempDir(), dir, run.policyJar, run.storageJar} {
 		if path != "" {
 			p.flags = append(p.flags, "--volume", path+":"+path)
 		}
