@@ -42,7 +42,7 @@ gotest = $(call tool,gotestsum) --format-icons=text --format-hide-empty-pkg $(if
 
 # The longest packages start first, so that none of them waits alone at the end.
 longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic \
-  kafkaapi reassign/throttle provider testutil/testbed) $(addprefix ./test/,permissions faults platforms docs)
+  kafkaapi reassign/throttle provider testutil/testbed) $(addprefix ./test/,permissions faults tiered platforms docs)
 
 # CLI=tofu runs acceptance tests with OpenTofu, CLI=terraform with Terraform. Without it the first
 # that is installed is used.

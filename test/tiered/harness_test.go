@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package tiered_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
+
+type (
+	values  = acctest.Values
+	configs = map[string]string
+)
+
+const (
+	day      = 24 * time.Hour
+	mebibyte = 1 << 20
+)
+
+var brokers = testbed.PackageCluster{Options: testbed.Options{Brokers: 2, Tiered: true}}
+
+func TestMain(m *testing.M) { brokers.Main(m) }
+
+var (
+	plain = configs{"segment.bytes": "1048576"}
+	// tiered keeps one or two segments on the brokers' disks.
+	tiered = with(plain, configs{"remote.storage.enable": "true", "local.retention.bytes": "1048576"})
+	// remote keeps no record there.
+	remote = configs{"remote.storage.enable": "true", "local.retention.ms": "1000"}
+)
+
+func with(base, more configs) configs {
+	all := maps.Clone(base)
+	maps.Copy(all, more)
+	return all
+}
+
+// harness is a provider that sees only the topics of its test, and fails on all risks.
+type harness struct {
+	*acctest.Harness
+	t      *testing.T
+	prefix string
+}
+
+func newHarness(t *testing.T) harness {
+	t.Helper()
+	testbed.Slow(t, "it needs brokers with tiered storage")
+
+	h := harness{Harness: acctest.NewHarness(t, brokers.Cluster(t)), t: t, prefix: testbed.UniqueName(t) + "."}
+	h.Requests.Imitate(testbed.OnlyTopics(h.prefix))
+	h.Provider["fail_on_risks"] = strings.Split(cli.AllRisks, ",")
+	return h
+}
+
+// topic is a kafka_topic on one broker.
+type topic struct {
+	name     string
+	resource *acctest.Resource
+	config   values
+	configs  configs
+}
+
+// create returns a new topic, which stays until the cluster ends.
+func (h harness) create(name string, partitions, broker int32, own configs) topic {
+	h.t.Helper()
+	t := h.declare(name, partitions, broker, own)
+	h.SetUp(t.resource, t.config)
+	h.Cluster.WaitTopic(h.t, t.name, partitions)
+	return t
+}
+
+func (h harness) declare(name string, partitions, broker int32, own configs) topic {
+	config := values{
+		"name": h.prefix + name, "partitions": int(partitions), "replication_factor": 1, "placement": values{"brokers": []any{int(broker)}},
+		"config": own, "deletion_protection": false,
+	}
+	return topic{name: h.prefix + name, resource: h.Resource("kafka_topic"), config: config, configs: own}
+}
+
+// with returns the configuration with more configs.
+func (t topic) with(more configs) values { return t.config.With("config", with(t.configs, more)) }
