@@ -42,7 +42,7 @@ type applying struct {
 	copied int64
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
 	cutBy string
-	// traffic is measured once, before the first copy.
+	// traffic is read once, before the first copy.
 	traffic     overview.Traffic
 	hasMeasured bool
 	diags       diag.Diagnostics
