@@ -58,7 +58,7 @@ func newHarness(t *testing.T) harness {
 	return h
 }
 
-// topic is a kafka_topic on one broker.
+// topic is a kafka_topic with one partition on broker 1.
 type topic struct {
 	name     string
 	resource *acctest.Resource
@@ -67,20 +67,15 @@ type topic struct {
 }
 
 // create returns a new topic, which stays until the cluster ends.
-func (h harness) create(name string, partitions, broker int32, own configs) topic {
+func (h harness) create(name string, own configs) topic {
 	h.t.Helper()
-	t := h.declare(name, partitions, broker, own)
-	h.SetUp(t.resource, t.config)
-	h.Cluster.WaitTopic(h.t, t.name, partitions)
-	return t
-}
-
-func (h harness) declare(name string, partitions, broker int32, own configs) topic {
 	config := values{
-		"name": h.prefix + name, "partitions": int(partitions), "replication_factor": 1, "placement": values{"brokers": []any{int(broker)}},
+		"name": h.prefix + name, "partitions": 1, "replication_factor": 1, "placement": values{"brokers": []any{1}},
 		"config": own, "deletion_protection": false,
 	}
-	return topic{name: h.prefix + name, resource: h.Resource("kafka_topic"), config: config, configs: own}
+	t := topic{name: h.prefix + name, resource: h.Create("kafka_topic", config), config: config, configs: own}
+	h.Cluster.WaitTopic(h.t, t.name, 1)
+	return t
 }
 
 // with returns the configuration with more configs.

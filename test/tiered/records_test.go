@@ -39,7 +39,7 @@ func TestPlainAndTieredTopicsHaveTheSameVerdicts(t *testing.T) {
 	h := newHarness(t)
 	topics := map[string][]topic{}
 	for kind, r := range map[string]testbed.Records{"large": {Count: 20, Bytes: 200_000}, "small": {Count: 2000, Bytes: 2000}} {
-		topics[kind] = []topic{h.create(kind+"-plain", 1, 1, plain), h.create(kind+"-tiered", 1, 1, tiered)}
+		topics[kind] = []topic{h.create(kind+"-plain", plain), h.create(kind+"-tiered", tiered)}
 		for _, of := range topics[kind] {
 			h.Cluster.ProduceRecords(t, of.name, 1, testbed.Records{Count: r.Count, Bytes: r.Bytes, Age: 3 * day}, r)
 		}
@@ -81,8 +81,8 @@ func TestPlainAndTieredTopicsHaveTheSameVerdicts(t *testing.T) {
 
 func TestSizeLimitGetsANoteIfOffsetsHideTheRecords(t *testing.T) {
 	h := newHarness(t)
-	onlyRemote, compacted := h.create("remote", 1, 1, remote), h.create("compacted", 1, 1, configs{"cleanup.policy": "compact"})
-	transactional := h.create("transactional", 1, 1, plain)
+	onlyRemote, compacted := h.create("remote", remote), h.create("compacted", configs{"cleanup.policy": "compact"})
+	transactional := h.create("transactional", plain)
 
 	h.Cluster.ProduceRecords(t, onlyRemote.name, 1, testbed.Records{Count: 1, Bytes: 200_000})
 	h.Cluster.ProduceAged(t, compacted.name, 0, 1, 0)

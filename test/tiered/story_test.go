@@ -25,7 +25,7 @@ var large = testbed.Records{Count: 12, Bytes: 900_000}
 
 func TestTieringIsTurnedOnAndOff(t *testing.T) {
 	h := newHarness(t)
-	orders := h.create("orders", 1, 1, plain)
+	orders := h.create("orders", plain)
 	h.Cluster.ProduceRecords(t, orders.name, 1, large)
 
 	h.Apply(orders.resource, orders.with(tiered)).None(t)
