@@ -23,6 +23,7 @@ var configRules = []configRule{
 	{DataLoss, []string{cleanupPolicy, retentionMs}, shorterRetention},
 	{DataLoss, []string{cleanupPolicy, retentionBytes}, smallerRetention},
 	{DataLoss, []string{cleanupPolicy, minCompactionLag}, moreCompaction},
+	{DataLoss, []string{cleanupPolicy}, lessCompaction},
 	{DataLoss, []string{tombstoneRetention}, shorterTombstones},
 	{DataLoss, []string{remoteStorage, deletesRemote}, endOfTieredStorage},
 	{DataLoss, []string{uncleanElection}, uncleanLeaders},
@@ -132,7 +133,7 @@ type Effect struct {
 	Reason string
 	// Harmless says that the effect is a note: the values are fragile, or the facts leave a doubt.
 	Harmless bool
-	// summary is that of the note about an outage. The default is lowLimit.
+	// summary is that of the note. For an outage, the default is lowLimit. A loss without one has no note.
 	summary string
 	// stopsStart says that a broker certainly does not start with the new values.
 	stopsStart bool

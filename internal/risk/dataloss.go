@@ -15,7 +15,10 @@ import (
 // Loss is a planned change that may let Kafka delete records of one topic. Its methods say which facts it needs,
 // and judge them.
 type Loss struct {
-	Topic  string
+	Topic string
+	// State is needed if NeedsState says so.
+	State State
+
 	causes []cause
 	// deletesTopic says that the only cause is the deletion of the topic.
 	deletesTopic bool
@@ -38,7 +41,7 @@ func LossByDeletion(topic, reason string) Loss {
 }
 
 // NeedsRecords reports whether the findings depend on any fact.
-func (l Loss) NeedsRecords() bool { return l.countsRecords() || l.has(byElection) }
+func (l Loss) NeedsRecords() bool { return l.countsRecords() || l.has(byElection) || l.State.Of != "" }
 
 // NeedsSizes reports whether the sizes of partitions decide which records Kafka deletes.
 func (l Loss) NeedsSizes() bool { return l.has(bySize) }
@@ -118,11 +121,15 @@ func (l Loss) firstKeptByRetention(p Partition) int64 {
 
 func (c cause) isRetention() bool { return c.reach.by == byAge && !c.reach.some }
 
-func (c cause) firstKept(p Partition) int64 {
+// concerns reports whether a partition may have a replica on a broker of the cause.
+func (c cause) concerns(p Partition) bool {
 	isConcerned := func(broker int32) bool { return slices.Contains(c.brokers, broker) }
+	return len(c.brokers) == 0 || len(p.Replicas) == 0 || slices.ContainsFunc(p.Replicas, isConcerned)
+}
 
+func (c cause) firstKept(p Partition) int64 {
 	switch by := c.reach.by; {
-	case len(c.brokers) > 0 && len(p.Replicas) > 0 && !slices.ContainsFunc(p.Replicas, isConcerned):
+	case !c.concerns(p):
 		return p.Start
 	case by == byAge && p.Kept >= 0:
 		return p.Kept
@@ -199,7 +206,7 @@ func (l Loss) recordFindings(records Records) []Finding {
 	return append(findings, NotChecked(UnreadDataLoss, l.Topic, question, records.GroupsNotRead))
 }
 
-// counted returns at most one finding, with the numbers of lost and unread records.
+// counted returns one risk with the numbers of lost and unread records, or else the notes.
 func (l Loss) counted(records Records) []Finding {
 	lost, lags := records.only(l.firstKept), l.lags(records)
 
@@ -235,8 +242,11 @@ func (l Loss) counted(records Records) []Finding {
 	case l.startsCompaction(records):
 		return []Finding{l.harm(DataLoss, "may", fmt.Sprintf("%s The topic has %s. %s only delays their compaction: "+
 			"Kafka rejects records without a key at once.", l.Causes(), records.amount(), minCompactionLag))}
+	case l.losesState(records):
+		return []Finding{l.harm(DataLoss, "will", fmt.Sprintf("%s The topic holds the state of %s in %s, and loses each key that "+
+			"is not written again in time. Keep the present %s.", l.Causes(), l.State.Of, records.amount(), cleanupPolicy))}
 	default:
-		return l.later(fmt.Sprintf("topic %q", l.Topic))
+		return l.later(fmt.Sprintf("topic %q", l.Topic), records)
 	}
 }
 
@@ -262,30 +272,14 @@ func LossNotChecked(object, subject, reason string) Finding {
 	return NotChecked(UnreadDataLoss, object, fmt.Sprintf("whether the change of %s may delete data", subject), reason)
 }
 
-// later returns the note about a change that deletes no record now. Records that reach a retention later are its
-// purpose, so only unclean elections have one. subject names the topic or broker in a sentence.
-func (l Loss) later(subject string) []Finding {
-	l.causes = slices.DeleteFunc(slices.Clone(l.causes), func(c cause) bool { return c.reach.by != byElection })
-	if len(l.causes) == 0 || strings.Contains(l.Causes(), Unknown) {
-		return nil
-	}
-	return []Finding{Note("Unclean elections can delete records", fmt.Sprintf(
-		"For %s, %s Allow them only if availability matters more than these records.", subject, l.Causes()))}
-}
-
-// startsCompaction reports whether a partition with records begins to reject those without a key.
-func (l Loss) startsCompaction(records Records) bool {
-	return slices.ContainsFunc(l.causes, func(c cause) bool {
-		starts := c.reach.needsKeys
-		c.reach = reach{by: everyRecord}
-		return starts && records.only(c.firstKept).Count() > 0
-	})
-}
-
 // Causes returns a line for each cause, with the values before and after the change.
 func (l Loss) Causes() string {
 	var lines []string
 	for _, c := range l.causes {
+		if c.Reason == "" && slices.ContainsFunc(l.causes, c.isExplainedBy) {
+			continue
+		}
+
 		line := c.Difference
 		if len(c.brokers) > 0 {
 			var names []string
@@ -304,4 +298,9 @@ func (l Loss) Causes() string {
 		lines = append(lines, line)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// isExplainedBy reports whether another cause has the same values, and a reason.
+func (c cause) isExplainedBy(other cause) bool {
+	return other.Reason != "" && other.Difference == c.Difference && other.others == c.others && slices.Equal(other.brokers, c.brokers)
 }

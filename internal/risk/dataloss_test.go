@@ -58,7 +58,7 @@ func TestRecordsThatEachRuleReaches(t *testing.T) {
 		"local retention":         {tiered, Values{"local.retention.ms": "1"}, ""},
 		"tiered storage ends":     {tiered, Values{remoteStorage: "false", deletesRemote: "True"}, "deletes up to 4 records"},
 		"deletion begins":         {compacted, Values{cleanupPolicy: "delete"}, "deletes up to 5 records"},
-		"deletion without limits": {compacted, Values{cleanupPolicy: "delete", retentionMs: "-1"}, ""},
+		"deletion without limits": {compacted, Values{cleanupPolicy: "delete", retentionMs: "-1"}, "Compaction ends"},
 		"no cleanup":              {nil, Values{cleanupPolicy: "", retentionMs: "1"}, ""},
 		"minimum lag":             {compacted, Values{minCompactionLag: "1000"}, "deletes up to 5 records"},
 		"maximum lag":             {compacted, Values{maxCompactionLag: "9000"}, ""},
@@ -78,8 +78,8 @@ func TestStartOfCompactionIsALossWhateverTheLag(t *testing.T) {
 	young := Records{Partitions: []Partition{{End: 5, Bytes: -1}}}
 
 	expectLoss(t, loss.Findings(young), DataLoss, "up to 5 records", "without a key at once")
-	expectLoss(t, loss.Findings(Records{Partitions: []Partition{{Start: 5, End: 5}}}), "")
-	expectLoss(t, lossOf(Values{cleanupPolicy: "compact", minCompactionLag: month}, Values{minCompactionLag: day}).Findings(young), "")
+	expectNote(t, loss.Findings(Records{Partitions: []Partition{{Start: 5, End: 5}}}), "without a key")
+	expectNote(t, lossOf(Values{cleanupPolicy: "compact", minCompactionLag: month}, Values{minCompactionLag: day}).Findings(young), "earlier")
 }
 
 func TestUncleanElectionOfAnOfflinePartition(t *testing.T) {

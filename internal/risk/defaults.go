@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Loss returns what the planned edit lets Kafka delete at each broker, alone or together with other edits.
@@ -51,23 +52,31 @@ func (e Effect) isWithin(other Effect) bool {
 // whichever cleanup policy it has.
 func (c Inheritance) DefaultLoss() Loss {
 	c.Own = nil
-	if loss := c.Loss(); len(loss.causes) > 0 {
-		return loss
-	}
+	loss := c.Loss()
+	inherited := slices.Clone(loss.causes)
 
 	c.Own = Values{cleanupPolicy: "compact,delete"}
-	return c.Loss()
+	for _, found := range c.Loss().causes {
+		if !slices.ContainsFunc(inherited, func(known cause) bool { return known.Reason == found.Reason }) {
+			loss.causes = append(loss.causes, found)
+		}
+	}
+	return loss
 }
 
 // shownTopics is how many findings of a default keep a summary of their own.
 const shownTopics = 5
 
 // DefaultFindings joins the findings of all topics. Each risk stays, so that it can be accepted alone. Those after the
-// first five share a summary, because a default may concern thousands of topics.
+// first five share a summary, because a default may concern thousands of topics. For that reason the default has the
+// notes, and not each topic.
 func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 	var unread, read, unchecked []Finding
+	noted := map[string][]string{}
 	for _, f := range ofTopics {
 		switch {
+		case f.IsNote():
+			noted[f.Summary] = append(noted[f.Summary], f.Object)
 		case f.IsNotChecked():
 			unchecked = append(unchecked, f)
 		case f.Risk == UnreadDataLoss:
@@ -78,13 +87,20 @@ func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 	}
 
 	harms := slices.Concat(unread, read)
-	if len(harms)+len(unchecked) == 0 {
-		return loss.later(subject)
+
+	var notes []Finding
+	for _, note := range loss.later(subject, Records{}) {
+		switch topics := noted[note.Summary]; {
+		case len(topics) > 0:
+			notes = append(notes, Note(note.Summary, note.Detail+" This applies to "+display.TopicList(topics)+"."))
+		case len(harms)+len(unchecked) == 0: // it applies to new topics
+			notes = append(notes, note)
+		}
 	}
 
 	for i := shownTopics; i < len(harms); i++ {
 		f := harms[i]
 		harms[i] = Harm(f.Risk, f.Object, "Records of more topics may be deleted", fmt.Sprintf("Topic %q: %s", f.Object, f.Detail))
 	}
-	return append(harms, unchecked...)
+	return slices.Concat(harms, unchecked, notes)
 }

@@ -32,6 +32,8 @@ type reach struct {
 	some bool
 	// needsKeys says that compaction begins. Kafka then rejects records without a key, whatever their age.
 	needsKeys bool
+	// dropsKeys says that a retention deletes from a topic that was compacted, which loses a key sooner or later.
+	dropsKeys bool
 	// batchBytes is the most that one offset can take, 0 if it is unknown. It is for bySize in tiered storage.
 	batchBytes int64
 }
@@ -58,10 +60,7 @@ func olderThan(ms int64) reach {
 // shorterRetention: Kafka deletes segments whose newest record is older than retention.ms.
 func shorterRetention(c ConfigChange) (Effect, bool) {
 	was, will := c.retention(retentionMs)
-	if will < was {
-		return Effect{reach: reach{by: byAge, limit: will}}, true
-	}
-	return Effect{Harmless: true}, c.addsPolicy("delete")
+	return Effect{reach: reach{by: byAge, limit: will}}, will < was
 }
 
 // smallerRetention: Kafka deletes the oldest segments of a partition that is larger than retention.bytes.
@@ -84,8 +83,9 @@ func (c ConfigChange) isTiered() bool { return configset.IsTrue(c.was(remoteStor
 // moreCompaction: compaction removes the former values of a key when they are older than the minimum lag.
 func moreCompaction(c ConfigChange) (Effect, bool) {
 	effect := Effect{
-		Reason: "Kafka deletes the former values of each key earlier.",
-		reach:  olderThan(limitOf(c.will(minCompactionLag))),
+		Reason:  "Kafka deletes the former values of each key earlier.",
+		summary: otherCleanup,
+		reach:   olderThan(limitOf(c.will(minCompactionLag))),
 	}
 	if !c.addsPolicy("compact") {
 		return effect, c.lowersForCompaction(minCompactionLag)
@@ -103,8 +103,9 @@ func moreCompaction(c ConfigChange) (Effect, bool) {
 // shorterTombstones: a consumer that is further behind than delete.retention.ms keeps deleted keys forever.
 func shorterTombstones(c ConfigChange) (Effect, bool) {
 	return Effect{
-		Reason: "Kafka deletes tombstones earlier, so a slow consumer misses that their keys were deleted.",
-		reach:  olderThan(limitOf(c.will(tombstoneRetention))),
+		Reason:  "Kafka deletes tombstones earlier, so a slow consumer misses that their keys were deleted.",
+		summary: otherCleanup,
+		reach:   olderThan(limitOf(c.will(tombstoneRetention))),
 	}, c.lowersForCompaction(tombstoneRetention)
 }
 
@@ -120,8 +121,9 @@ func endOfTieredStorage(c ConfigChange) (Effect, bool) {
 // uncleanLeaders: a partition without a leader gets one that lacks the newest records, and the others truncate.
 func uncleanLeaders(c ConfigChange) (Effect, bool) {
 	return Effect{
-		Reason: "If no replica in sync is alive, Kafka elects another one and deletes the records that it lacks.",
-		reach:  reach{by: byElection},
+		Reason:  "If no replica in sync is alive, Kafka elects another one and deletes the records that it lacks.",
+		summary: uncleanElections,
+		reach:   reach{by: byElection},
 	}, !configset.IsTrue(c.was(uncleanElection)) && mayBeTrue(c.will(uncleanElection))
 }
 

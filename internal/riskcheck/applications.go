@@ -4,6 +4,7 @@ package riskcheck
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -30,6 +31,21 @@ func usersOf(ctx context.Context, f *Facts, topic string) risk.Users {
 		}
 	}
 	return users
+}
+
+// stateIn returns the application that is known to keep its state in a topic.
+func stateIn(ctx context.Context, f *Facts, topic string) risk.State {
+	if !strings.HasSuffix(topic, "-changelog") {
+		return risk.StateByName(topic)
+	}
+
+	for _, use := range f.reads(ctx) {
+		if use.IsInternal && use.Topic == topic {
+			return risk.State{Of: fmt.Sprintf("the running Kafka Streams application %q", use.Group)}
+		}
+	}
+	_, reason := f.Groups(ctx)
+	return risk.State{NotRead: reason}
 }
 
 // streamsUses reports whether brokers show a group as a Streams application that uses a topic.

@@ -60,7 +60,7 @@ func TestLossesOfBrokers(t *testing.T) {
 		"the same in another unit":       {bare.Entity, set(retentionMs, "604800000"), described{bare}, nil, nil},
 		"limit removed":                  {bare.Entity, set(retentionMs, "-1"), described{bare}, nil, nil},
 		"size limit added":               {bare.Entity, set(retentionBytes, "9"), described{bare}, nil, []string{"log.retention.bytes: unlimited -> 9 B (broker 1). Kafka deletes the oldest records of each partition that is larger."}},
-		"deletion joins compaction":      {bare.Entity, set(cleanupPolicy, "compact,delete"), described{bare}, nil, []string{"log.cleanup.policy: compact -> compact,delete (broker 1)."}},
+		"deletion joins compaction":      {bare.Entity, set(cleanupPolicy, "compact,delete"), described{bare}, nil, []string{"log.cleanup.policy: compact -> compact,delete (broker 1). " + retentionBegins}},
 		"compaction joins deletion": {
 			deleting.Entity, set(cleanupPolicy, "delete,compact"), described{deleting}, nil, []string{"log.cleanup.policy: delete -> delete,compact (broker 5). " + compaction},
 		},

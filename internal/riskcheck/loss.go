@@ -14,6 +14,10 @@ import (
 
 // judgeLoss reads the facts that a loss needs, and returns its findings.
 func judgeLoss(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
+	if loss.NeedsState() {
+		loss.State = stateIn(ctx, f, loss.Topic)
+	}
+
 	var records risk.Records
 	if loss.NeedsRecords() {
 		records = f.Records(ctx, loss.Topic)

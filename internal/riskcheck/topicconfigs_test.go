@@ -11,6 +11,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
+const retentionBegins = "The retention begins to apply, and deletes even the newest record of a key."
+
 func TestLossesOfATopic(t *testing.T) {
 	t.Parallel()
 	own := func(name, value, inherited string) kafkaapi.Config {
@@ -48,7 +50,7 @@ func TestLossesOfATopic(t *testing.T) {
 		"a compacted topic does not delete by retention": {before: compacts, change: configset.Change{Set: map[string]string{"retention.ms": "500"}}},
 		"compaction ends": {
 			before: compacts, change: configset.Change{Delete: []string{"cleanup.policy"}},
-			want: []string{"cleanup.policy: compact -> delete."},
+			want: []string{"cleanup.policy: compact -> delete. Compaction ends, and the retention deletes even the newest record of a key."},
 		},
 		"compaction replaces deletion": {
 			before: deletes, change: configset.Change{Set: map[string]string{"cleanup.policy": "compact"}},
@@ -64,7 +66,7 @@ func TestLossesOfATopic(t *testing.T) {
 		},
 		"deletion joins compaction": {
 			before: compacts, change: configset.Change{Set: map[string]string{"cleanup.policy": "compact , delete"}},
-			want: []string{"cleanup.policy: compact -> compact , delete."},
+			want: []string{"cleanup.policy: compact -> compact , delete. " + retentionBegins},
 		},
 		"tiered storage ends": {
 			before: append(tiered, atDefault("remote.log.delete.on.disable", "false")),

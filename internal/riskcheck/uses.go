@@ -243,7 +243,7 @@ func (f *Facts) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string,
 		all := f.topicNames(ctx)
 		reason = all.notRead
 		for _, name := range all.names {
-			if acl.Covers(name) && !slices.Contains(writtenByBrokers, name) {
+			if acl.Covers(name) && !risk.WrittenByBrokers(name) {
 				topics = append(topics, name)
 			}
 		}
@@ -252,9 +252,6 @@ func (f *Facts) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string,
 	slices.Sort(topics)
 	return slices.Compact(topics), reason
 }
-
-// writtenByBrokers are the topics to which no client writes.
-var writtenByBrokers = []string{"__consumer_offsets", "__transaction_state", "__share_group_state"}
 
 type topicNames struct {
 	names   []string
