@@ -34,7 +34,7 @@ type ACLChanges struct {
 	noted map[noteKind]bool
 }
 
-type noteKind struct{ principal, summary string }
+type noteKind struct{ principal, summary, object string }
 
 // NewACLChanges returns a plan without changes.
 func NewACLChanges() *ACLChanges {

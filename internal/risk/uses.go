@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
-// Use is a sign of a running application: a group with members that read a topic, or a topic with recent records.
+// Use is a sign of a running application: a group that reads a topic, or a topic with recent records.
 type Use struct {
 	// Topic is empty if the application shows none.
 	Topic string
@@ -22,6 +22,8 @@ type Use struct {
 	Hosts []string
 	// IsInternal says that the topic is a changelog or a repartition topic, which its group also writes.
 	IsInternal bool
+	// HasNoMembers says that the consumers of the group only commit offsets to it. That is always doubtful.
+	HasNoMembers bool
 	// IsIdempotent says that the producer needs IdempotentWrite on the cluster.
 	IsIdempotent bool
 
@@ -112,7 +114,7 @@ func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 
 	hit, guessed := f.hitBy(t, slices.Concat(uses, changes.guessed), changes), changes.addGuesses(uses)
 	for i, use := range slices.Concat(hit, guessed) {
-		if reported[use.Topic] {
+		if reported[use.Topic] && !use.HasNoMembers {
 			continue
 		}
 		switch finding, found := f.judgeUse(t.changed, use, changes); {
@@ -125,10 +127,10 @@ func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 		}
 	}
 
-	if len(findings) > 0 {
-		return findings
+	if len(findings) > 0 { // no risk names a group without members
+		notes = slices.DeleteFunc(notes, func(note Finding) bool { return note.Object == "" })
 	}
-	return changes.firstNotes(t, notes)
+	return append(findings, changes.firstNotes(t, notes)...)
 }
 
 // addGuesses records and returns the uses that come from the ACLs of a changed principal, because brokers show neither
@@ -160,13 +162,14 @@ func (f ACLFacts) hitBy(t Threat, uses []Use, changes *ACLChanges) []Use {
 	return hit
 }
 
-// firstNotes keeps one note with each title that the plan does not have for the principal of a threat so far. A retired
-// application can have hundreds of ACLs. Terraform drops the warnings of a replacement, so its notes do not count.
+// firstNotes keeps one note with each title and object that the plan does not have for the principal of a threat so far.
+// A retired application can have hundreds of ACLs. Terraform drops the warnings of a replacement, so its notes do not count.
 func (c *ACLChanges) firstNotes(t Threat, notes []Finding) []Finding {
 	var first []Finding
 	for _, note := range notes {
-		kind := noteKind{t.Principal, note.Summary}
-		if c.noted[kind] || slices.ContainsFunc(first, func(other Finding) bool { return other.Summary == note.Summary }) {
+		kind := noteKind{t.Principal, note.Summary, note.Object}
+		isEqual := func(other Finding) bool { return other.Summary == note.Summary && other.Object == note.Object }
+		if c.noted[kind] || slices.ContainsFunc(first, isEqual) {
 			continue
 		}
 
@@ -281,13 +284,19 @@ func describeCauses(causes []ACL, changes *ACLChanges) string {
 	return "This plan " + strings.Join(parts, ", and ") + "."
 }
 
-// doubt returns a note to which Outages adds what to do.
+// doubt returns a note to which Outages adds what to do. Each group without members is the object of its own note,
+// because it never gets a risk.
 func doubt(use Use, plan, reason string) Finding {
 	summary := "Change of ACLs may stop a running application"
 	if use.hidesIDs() { // Terraform shows only one of several notes with the same title
 		summary += " with transactions"
 	}
-	return Note(summary, use.sign()+" "+plan+" "+reason)
+
+	note := Note(summary, use.sign()+" "+plan+" "+reason)
+	if use.HasNoMembers {
+		note.Summary, note.Object = "Change of ACLs may stop a group without members", use.Group
+	}
+	return note
 }
 
 // hidesIDs reports whether the use stands for transactional IDs that could not be read.
@@ -320,6 +329,38 @@ func lostAccess(use Use, plan string, got impact) Finding {
 		remedy += " If the clients must keep running, remove the Deny."
 	}
 	return Harm(Outage, use.Topic, summary, strings.Join([]string{use.Seen, plan, got.describeLoss(may), remedy}, " "))
+}
+
+// ReadWithoutMembers returns the use of a topic by a group that has never had members, or false if nothing shows one. The
+// consumers of Flink and Spark choose their partitions themselves, and only commit offsets. Kafka does not show when
+// they did, but a record is older than the commit that follows it.
+func ReadWithoutMembers(group, topic string, committed map[int32]int64, writes Writes) (Use, bool) {
+	use := Use{Topic: topic, Group: group, HasNoMembers: true, IsDoubtful: true}
+	hasRead := func(p PartitionWrites) bool {
+		return !p.FirstRecent.Time.IsZero() && committed[p.ID] > p.FirstRecent.Offset
+	}
+
+	if slices.ContainsFunc(writes.Partitions, hasRead) {
+		use.Seen = fmt.Sprintf("Group %q has never had members, like one of Flink or Spark, and has read a record of "+
+			"topic %q from the last hour.", group, topic)
+		return use, true
+	}
+
+	use.Seen = fmt.Sprintf("The provider did not check whether group %q, which has no members, still reads topic %q: %s",
+		group, topic, writes.NotRead)
+	return use, writes.NotRead != ""
+}
+
+// MayJoin reports whether a principal may be the one that runs the group of a use.
+func (f ACLFacts) MayJoin(principal string, use Use) bool {
+	now := access{f.Authorizer, NewACLChanges(), f.Unprotected != Closed}
+	joins := need{f.Dialect.resource("Group", use.Group), "Read"}
+
+	hosts := use.Hosts
+	if len(hosts) == 0 {
+		hosts = now.hosts([]need{joins})
+	}
+	return slices.ContainsFunc(hosts, func(host string) bool { return now.may(client{principal, host}, joins) })
 }
 
 // PossibleReads returns one use for each pair of a topic and a group that the threat may concern, as far as the ACLs of
@@ -382,8 +423,23 @@ func UsedCredential(user, mechanism string, change CredentialChange, uses []Use)
 	if use.Topic == "" {
 		seen = "The provider did not check whether the user has ACLs on a topic in use: " + use.NotRead
 	}
+	if others := otherGroups(uses, use.Group); len(others) > 0 {
+		seen += " The user may also run " + groupList(others) + "."
+	}
 	return []Finding{Note("Change of a credential may stop a running application", fmt.Sprintf(
 		"This plan %s the %s credential of %q. %s "+
 			"Clients with the present password keep their connections, and fail at their next login. %s",
 		does, mechanism, user, seen, remedy))}
+}
+
+// otherGroups returns the groups of the uses but one, sorted.
+func otherGroups(uses []Use, named string) []string {
+	var groups []string
+	for _, use := range uses {
+		if use.Group != "" && use.Group != named {
+			groups = append(groups, use.Group)
+		}
+	}
+	slices.Sort(groups)
+	return slices.Compact(groups)
 }

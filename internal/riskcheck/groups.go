@@ -64,3 +64,6 @@ func indexGroups(groups []*kafkaapi.ConsumerGroup) groupIndex {
 	}
 	return index
 }
+
+// onlyStoresOffsets reports whether a group has never had members. The first one gives it a protocol type for good.
+func onlyStoresOffsets(g *kafkaapi.ConsumerGroup) bool { return g.Members == 0 && g.ProtocolType == "" }

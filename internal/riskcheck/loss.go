@@ -118,7 +118,7 @@ func (f *Facts) addGroups(ctx context.Context, loss risk.Loss, records *risk.Rec
 			Members:         g.Members,
 			Committed:       g.Committed[loss.Topic],
 			ReadsOthers:     g.Members > 0 && len(g.Reads) > 0 && !reads && !g.ReadsUnknown,
-			PicksPartitions: g.Members == 0 && g.ProtocolType == "",
+			PicksPartitions: onlyStoresOffsets(g),
 		})
 	}
 }

@@ -35,6 +35,7 @@ func (f *Facts) Uses(ctx context.Context, t risk.Threat) []risk.Use {
 }
 
 // TopicsInUse returns the signs of running applications on the topics for which a principal has an Allow of its own.
+// They name only groups that it may join.
 func (f *Facts) TopicsInUse(ctx context.Context, principal string) []risk.Use {
 	facts, reason, _ := f.ACLs(ctx)
 	if reason != "" {
@@ -47,17 +48,25 @@ func (f *Facts) TopicsInUse(ctx context.Context, principal string) []risk.Use {
 		return nil
 	}
 
-	var uses []risk.Use
-	for _, use := range f.reads(ctx) {
-		if use.Topic != "" && slices.ContainsFunc(acls, func(acl risk.ACL) bool { return acl.Covers(use.Topic) }) {
+	hasACL := func(use risk.Use) bool {
+		return use.Topic != "" && slices.ContainsFunc(acls, func(acl risk.ACL) bool { return acl.Covers(use.Topic) })
+	}
+
+	var uses, ofOthers []risk.Use
+	for _, use := range append(f.readsWithoutMembers(ctx, hasACL), f.reads(ctx)...) {
+		switch {
+		case !hasACL(use):
+		case f.ACLsWithDefault(ctx).MayJoin(principal, use):
 			uses = append(uses, use)
+		case !use.IsDoubtful:
+			ofOthers = append(ofOthers, risk.Use{Topic: use.Topic, Seen: fmt.Sprintf("Another application uses topic %q now.", use.Topic)})
 		}
 	}
 	if len(uses) > 0 {
 		return uses
 	}
 
-	uses = f.writers(ctx, acls...)
+	uses = append(f.writers(ctx, acls...), ofOthers...)
 	if _, reason := f.Groups(ctx); reason != "" {
 		uses = append(uses, risk.Use{Topic: acls[0].ResourceName, NotRead: reason})
 	}
@@ -81,6 +90,9 @@ func (f *Facts) readers(ctx context.Context, t risk.Threat) []risk.Use {
 		}
 	}
 
+	uses = append(uses, f.readsWithoutMembers(ctx, func(use risk.Use) bool {
+		return t.ResourceType == "Group" && t.Covers(use.Group) || t.ResourceType == "Topic" && t.Covers(use.Topic)
+	})...)
 	if _, reason := f.Groups(ctx); reason != "" {
 		uses = append(uses, f.listedACLs(ctx).authorizer.PossibleReads(t, reason)...)
 	}
@@ -101,6 +113,35 @@ func (f *Facts) reads(ctx context.Context) []risk.Use {
 		}
 		return uses
 	})
+}
+
+// readsWithoutMembers returns the uses of groups that have never had members. It reads the latest records only for the
+// pairs of a group and a topic that are of interest.
+func (f *Facts) readsWithoutMembers(ctx context.Context, isOfInterest func(risk.Use) bool) []risk.Use {
+	type offsets struct {
+		group *kafkaapi.ConsumerGroup
+		topic string
+	}
+
+	var candidates []offsets
+	topics := map[string]bool{}
+	groups, _ := f.Groups(ctx)
+	for _, group := range groups {
+		for _, topic := range slices.Sorted(maps.Keys(group.Committed)) {
+			if onlyStoresOffsets(group) && isOfInterest(risk.Use{Group: group.Name, Topic: topic}) {
+				candidates, topics[topic] = append(candidates, offsets{group, topic}), true
+			}
+		}
+	}
+
+	var uses []risk.Use
+	writes := f.Writes(ctx, slices.Sorted(maps.Keys(topics))...)
+	for _, c := range candidates {
+		if use, isSeen := risk.ReadWithoutMembers(c.group.Name, c.topic, c.group.Committed[c.topic], writes[c.topic]); isSeen {
+			uses = append(uses, use)
+		}
+	}
+	return uses
 }
 
 // internalTopics returns a use for each changelog and repartition topic of a running Streams application. Its group
