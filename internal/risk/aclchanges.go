@@ -32,6 +32,8 @@ type ACLChanges struct {
 	guessed []Use
 	// noted has the notes that the plan has.
 	noted map[noteKind]bool
+	// reported has the outages that it has, without their details.
+	reported map[Finding]bool
 }
 
 type noteKind struct{ principal, summary, object string }
@@ -41,7 +43,7 @@ func NewACLChanges() *ACLChanges {
 	return &ACLChanges{
 		Leaving: map[ACL]ACL{}, givenUp: map[ACL]ACL{},
 		declared: map[ACL]bool{}, created: map[ACL]bool{},
-		noted: map[noteKind]bool{},
+		noted: map[noteKind]bool{}, reported: map[Finding]bool{},
 	}
 }
 
@@ -93,6 +95,20 @@ func (c *ACLChanges) recordCreate(acl ACL, isInState bool) ACLChange {
 func (c *ACLChanges) isReplaced(acl ACL) bool {
 	_, isGivenUp := c.givenUp[acl]
 	return !isGivenUp
+}
+
+// WithoutRepeated leaves out the risks that an earlier change has reported with the same ID and title. A retired application
+// loses several ACLs, and has one outage. Terraform drops the warnings of a replacement, so its risks do not count.
+func (c *ACLChanges) WithoutRepeated(change ACLChange, findings []Finding) []Finding {
+	var first []Finding
+	for _, finding := range findings {
+		kind := Harm(finding.Risk, finding.Object, finding.Summary, "")
+		if finding.IsNote() || !c.reported[kind] {
+			first = append(first, finding)
+			c.reported[kind] = change.Removed == ACL{} || !c.isReplaced(change.Removed)
+		}
+	}
+	return first
 }
 
 // keeps reports whether an ACL stays, or is updated to one that matches.

@@ -98,6 +98,11 @@ func aclOutages(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 
 	slices.SortStableFunc(findings, func(a, b risk.Finding) int { return cmp.Compare(a.Object, b.Object) })
 	findings = slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() })
+	if isOnePlan := f.settings.IsOnePlan; isOnePlan != nil && isOnePlan() {
+		changes, unlock := f.aclChanges.lock()
+		findings = changes.WithoutRepeated(a.recorded, findings)
+		unlock()
+	}
 	return shorten(findings, f.settings.Policy)
 }
 

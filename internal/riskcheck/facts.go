@@ -50,6 +50,9 @@ type Settings struct {
 	Policy risk.Policy
 	// IsDiscarded reports whether Terraform has discarded a request to plan a resource, and repeats it.
 	IsDiscarded func(request string) bool
+	// IsOnePlan reports whether the error of one resource certainly stops all others, so that they need not repeat it.
+	// Without it, they do.
+	IsOnePlan func() bool
 }
 
 // NewFacts returns facts that have read nothing yet. kafka is nil while the cluster's address is unknown.

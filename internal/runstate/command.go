@@ -173,3 +173,6 @@ func (c *Command) isCertainlyApply() bool {
 func (c *Command) FailsAsAWhole() bool {
 	return c.expected != expectsApply && !c.spansPlans && !c.applying.Load() && !c.importing.Load() && !c.repeating.Load()
 }
+
+// isCertainlyOnePlan is FailsAsAWhole without the apply of OpenTofu, which has no refresh.
+func (c *Command) isCertainlyOnePlan() bool { return c.FailsAsAWhole() && c.refreshed.Load() }

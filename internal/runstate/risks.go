@@ -34,6 +34,7 @@ func (r *Run) newFacts() *riskcheck.Facts {
 		Protected:   r.ProtectedPrincipals,
 		Policy:      r.Risks,
 		IsDiscarded: func(request string) bool { return r.Command.isDiscarded(Owner{Token: request}) },
+		IsOnePlan:   r.Command.isCertainlyOnePlan,
 	})
 }
 
