@@ -60,6 +60,8 @@ const (
 	OtherPassword
 	UnknownPassword
 	DeletesCredential
+	// RewritesPassword writes the password that Terraform wrote last. Kafka may have got another one since.
+	RewritesPassword
 )
 
 // OwnCredential judges a change of Terraform's own credential. Open connections stay valid, so the apply often
@@ -88,6 +90,10 @@ func ProtectedCredential(user, mechanism string, change CredentialChange) []Find
 	object := "credential/" + user
 	names := fmt.Sprintf("protected_principals names %q. ", "User:"+user)
 
+	if change == UnknownPassword {
+		return []Finding{NotChecked(Lockout, object, fmt.Sprintf("whether protected user %q has a password that the apply replaces", user),
+			"it cannot list the credentials. The principal needs DESCRIBE on Cluster.")}
+	}
 	if change == DeletesCredential {
 		return []Finding{Harm(Lockout, object, fmt.Sprintf("Protected user %q will lose its credential", user), names+
 			"After this change it cannot log in with "+mechanism+

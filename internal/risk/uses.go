@@ -413,9 +413,12 @@ func UsedCredential(user, mechanism string, change CredentialChange, uses []Use)
 		return nil
 	}
 
-	does, remedy := "deletes", "Check that no application uses it. "+renameAdvice
-	if change != DeletesCredential {
-		does, remedy = "writes a new password for", "Give them the new password right after the apply."
+	does, remedy := "writes a new password for", "Give them the new password right after the apply."
+	if change == DeletesCredential {
+		does, remedy = "deletes", "Check that no application uses it. "+renameAdvice
+	}
+	if change == RewritesPassword {
+		does, remedy = "writes the declared password again for", "That holds only if the password was changed outside Terraform. Check that it was not."
 	}
 
 	use := uses[max(0, slices.IndexFunc(uses, func(u Use) bool { return u.NotRead == "" }))]

@@ -10,11 +10,13 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// Credentials is the change of one kafka_user_scram_credential. A resource that gets another user has both parts.
+// Credentials is the change of one kafka_user_scram_credential. A resource that gets another user has several parts.
 type Credentials struct {
 	alone
 	// Own is the credential with which Terraform logs in, and Other one that the resource has in its state.
 	Own, Other Credential
+	// Overwritten is another one that may exist in Kafka, and that the resource begins to declare.
+	Overwritten Credential
 }
 
 // Credential is the change of one credential. The zero value has none.
@@ -30,24 +32,30 @@ func ownCredential(_ context.Context, _ *Facts, c Credentials) []risk.Finding {
 }
 
 func protectedCredential(_ context.Context, f *Facts, c Credentials) []risk.Finding {
-	switch other := c.Other; {
-	case other.Change == risk.KeepsPassword:
+	return append(c.Other.lockout(f.settings.Protected), c.Overwritten.lockout(f.settings.Protected)...)
+}
+
+func (c Credential) lockout(protected []string) []risk.Finding {
+	switch {
+	case c.Change == risk.KeepsPassword, c.Change == risk.RewritesPassword:
 		return nil
-	case slices.Contains(f.settings.Protected, other.principal()):
-		return risk.ProtectedCredential(other.User, other.Mechanism, other.Change)
-	case slices.Contains(f.settings.Protected, ""):
-		return []risk.Finding{risk.NotChecked(risk.Lockout, "credential/"+other.User,
-			fmt.Sprintf("whether %q is protected", other.principal()), "protected_principals is not known until the apply.")}
+	case slices.Contains(protected, c.principal()):
+		return risk.ProtectedCredential(c.User, c.Mechanism, c.Change)
+	case slices.Contains(protected, ""):
+		return []risk.Finding{risk.NotChecked(risk.Lockout, "credential/"+c.User,
+			fmt.Sprintf("whether %q is protected", c.principal()), "protected_principals is not known until the apply.")}
 	default:
 		return nil
 	}
 }
 
 func usedCredential(ctx context.Context, f *Facts, c Credentials) []risk.Finding {
-	other := c.Other
-	isReported := len(protectedCredential(ctx, f, c)) > 0
-	if other.Change == risk.KeepsPassword || isReported {
-		return nil
+	var findings []risk.Finding
+	for _, other := range []Credential{c.Other, c.Overwritten} {
+		isReported := len(other.lockout(f.settings.Protected)) > 0
+		if other.Change != risk.KeepsPassword && other.Change != risk.UnknownPassword && !isReported {
+			findings = append(findings, risk.UsedCredential(other.User, other.Mechanism, other.Change, f.TopicsInUse(ctx, other.principal()))...)
+		}
 	}
-	return risk.UsedCredential(other.User, other.Mechanism, other.Change, f.TopicsInUse(ctx, other.principal()))
+	return findings
 }

@@ -5,24 +5,34 @@ package scramuser
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/resource"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
-// checkRisks reports a plan that deletes a credential or changes its password. In a destroy, config and plan are zero values.
-func (r *Resource) checkRisks(ctx context.Context, config, plan, state model) diag.Diagnostics {
+// checkRisks reports a plan that deletes a credential or writes its password. In a destroy, config and plan are zero values.
+func (r *Resource) checkRisks(ctx context.Context, config, plan, state model, private shared.PrivateReader) diag.Diagnostics {
 	if !r.Run.ChecksRisks() || !changes(config, plan, state) {
 		return nil
 	}
 
+	isRewritten, diags := shared.ReadPrivate[bool](ctx, private, rewrittenKey)
 	change := riskcheck.Credentials{Own: r.ownChange(config, plan, state)}
 	if former := state.credential(); former.User != "" && !r.Run.Kafka.LogsInWith(former) {
-		change.Other = formerChange(config, plan, state)
+		change.Other = formerChange(config, plan, state, isRewritten)
 	}
-	return r.Run.CheckRisks(ctx, change)
+
+	planned := plan.credential()
+	if planned != state.credential() && planned.User != "" && planned.Mechanism != "" && !r.Run.Kafka.LogsInWith(planned) {
+		change.Overwritten = r.overwritten(ctx, planned)
+	}
+	return append(diags, r.Run.CheckRisks(ctx, change)...)
 }
 
 // ownChange returns the change of the credential with which Terraform logs in.
@@ -40,22 +50,55 @@ func (r *Resource) ownChange(config, plan, state model) riskcheck.Credential {
 	return riskcheck.Credential{User: own.User, Mechanism: string(own.Mechanism), Change: change}
 }
 
-// formerChange returns the change of the credential in the state.
-func formerChange(config, plan, state model) riskcheck.Credential {
-	former, change := state.credential(), risk.KeepsPassword
+// formerChange returns the change of the credential in the state. Kafka needs the password for every write, also if only
+// the iterations or the version change.
+func formerChange(config, plan, state model, isRewritten bool) riskcheck.Credential {
+	former, change := state.credential(), risk.OtherPassword
 	switch {
 	case plan.credential() != former:
 		change = risk.DeletesCredential
-	case hasNewPassword(config, plan, state):
-		change = risk.OtherPassword
+	case !hasPassword(config): // the plan fails for that
+		change = risk.KeepsPassword
+	case config.PasswordWO.IsNull() && plan.Password.Equal(state.Password) && !isRewritten:
+		change = risk.RewritesPassword
 	}
 	return riskcheck.Credential{User: former.User, Mechanism: string(former.Mechanism), Change: change}
 }
 
-// hasNewPassword reports whether the apply may write another password than Kafka has. Only the state can show that it does not.
-func hasNewPassword(config, plan, state model) bool {
-	if !config.PasswordWO.IsNull() {
-		return !plan.Version.Equal(state.Version)
+// overwritten returns the change of a credential that the resource begins to declare, if Kafka may have it already.
+func (r *Resource) overwritten(ctx context.Context, planned kafkaapi.ScramCredential) riskcheck.Credential {
+	change := risk.KeepsPassword
+	switch iterations, err := r.Run.Kafka.ScramIterations(ctx, planned); {
+	case errors.Is(err, kafkaapi.ErrUnsupported):
+	case err != nil:
+		change = risk.UnknownPassword
+	case iterations > 0:
+		change = risk.OtherPassword
 	}
-	return hasPassword(config) && !plan.Password.Equal(state.Password)
+	return riskcheck.Credential{User: planned.User, Mechanism: string(planned.Mechanism), Change: change}
+}
+
+// rewrittenKey is true in private state from the refresh that has found other iterations until the next update. Another
+// tool has then written the credential, and with it a password.
+const rewrittenKey = "rewritten"
+
+// Read refreshes the state, and notes a write outside Terraform.
+func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
+	if r.Object.Read(ctx, req, resp); resp.Diagnostics.HasError() || resp.State.Raw.IsNull() {
+		return
+	}
+
+	var was, is model
+	resp.Diagnostics.Append(req.State.Get(ctx, &was)...)
+	resp.Diagnostics.Append(resp.State.Get(ctx, &is)...)
+	if !was.Password.IsNull() && !was.Iterations.Equal(is.Iterations) {
+		resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, rewrittenKey, true)...)
+	}
+}
+
+// Update writes the credential.
+func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse) {
+	if r.Object.Update(ctx, req, resp); !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, rewrittenKey, false)...)
+	}
 }

@@ -137,7 +137,7 @@ func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequ
 func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) {
 	config, plan, state, ok := r.Planned(ctx, req, resp)
 	if !resp.Diagnostics.HasError() {
-		resp.Diagnostics.Append(r.checkRisks(ctx, config, plan, state)...)
+		resp.Diagnostics.Append(r.checkRisks(ctx, config, plan, state, req.Private)...)
 	}
 	if !ok {
 		return
