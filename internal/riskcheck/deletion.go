@@ -17,6 +17,8 @@ type TopicDeletion struct {
 	Reason string
 	// IsProtected says that only deletable_topics allows the deletion.
 	IsProtected bool
+	// IsBlocked says that deletion_protection fails the plan. Only risks are of interest beside that error.
+	IsBlocked bool
 }
 
 func (d TopicDeletion) loss() risk.Loss {
@@ -34,6 +36,8 @@ func deletedRecords(ctx context.Context, f *Facts, d TopicDeletion) []risk.Findi
 	findings := judgeLoss(ctx, f, d.loss())
 	switch {
 	case !findings[0].IsNote():
+	case d.IsBlocked:
+		return nil
 	case usersOf(ctx, f, d.Topic).HasStreams():
 		return nil // the note would call the topic unused
 	case d.IsProtected: // Terraform folds notes, and the plan has to name each protected topic
@@ -43,5 +47,9 @@ func deletedRecords(ctx context.Context, f *Facts, d TopicDeletion) []risk.Findi
 }
 
 func deletedFromStreams(ctx context.Context, f *Facts, d TopicDeletion) []risk.Finding {
-	return usersOf(ctx, f, d.Topic).Deletion(d.Topic)
+	users := usersOf(ctx, f, d.Topic)
+	if d.IsBlocked {
+		users.NotRead = ""
+	}
+	return users.Deletion(d.Topic)
 }

@@ -109,9 +109,12 @@ func (r *Resource) planCreate(
 ) (assignment.Fields, diag.Diagnostics) {
 	replaced, diags := shared.ReadPrivate[former](ctx, private, formerKey)
 	diags.Append(r.protect(replaced, path.Empty(), "This plan replaces the resource", keepResource)...)
-	if replaced.Name != "" && len(r.run.Risks.FailOn) > 0 && !diags.HasError() {
-		// With -replace, only this call shows the replacement, and Terraform drops its warnings.
-		diags.Append(r.reportDeletion(ctx, replaced, "This plan replaces the resource.").Errors()...)
+	if replaced.Name != "" && (len(r.run.Risks.FailOn) > 0 || !r.mayDelete(replaced)) {
+		// With -replace, only this call shows the replacement. Terraform drops its warnings unless it has an error.
+		diags.Append(r.reportDeletion(ctx, replaced, "This plan replaces the resource.")...)
+	}
+	if !r.mayDelete(replaced) {
+		diags.Append(r.risksOfSuccessor(ctx, t, diags)...)
 	}
 
 	replicas.Creates = true

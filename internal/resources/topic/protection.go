@@ -58,20 +58,22 @@ func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diag
 			"deletable_topics in the provider block or to KAFKA_DELETABLE_TOPICS.", cause, keep))}
 }
 
-// reportDeletion reports the records that are lost and the applications that fail when apply deletes the topic.
+// reportDeletion reports the records that are lost and the applications that fail when apply deletes the topic. It
+// does so for a protected one as well, so that one failed plan names all that stops the deletion.
 func (r *Resource) reportDeletion(ctx context.Context, f former, reason string) diag.Diagnostics {
-	return r.run.CheckRisks(ctx, riskcheck.TopicDeletion{Topic: f.Name, Reason: reason, IsProtected: f.Protected})
+	return r.run.CheckRisks(ctx, riskcheck.TopicDeletion{
+		Topic: f.Name, Reason: reason, IsProtected: f.Protected && r.mayDelete(f), IsBlocked: !r.mayDelete(f),
+	})
 }
 
 // planDestroy allows the deletion of a topic.
 func (r *Resource) planDestroy(ctx context.Context, f former) diag.Diagnostics {
 	r.run.PlanDestroy(claimOf(f.Name))
 	diags := r.protect(f, path.Empty(), "This plan destroys the resource", keepResource)
-	diags.Append(r.release(f.Name)...)
-	if !diags.HasError() {
-		diags.Append(r.reportDeletion(ctx, f, "This plan destroys the resource.")...)
+	if renamed := r.release(f.Name); renamed.HasError() {
+		return append(diags, renamed...)
 	}
-	return diags
+	return append(diags, r.reportDeletion(ctx, f, "This plan destroys the resource.")...)
 }
 
 // planRename allows a replacement because of a new name.
@@ -94,13 +96,9 @@ func (r *Resource) planFewerPartitions(ctx context.Context, f former, now, wante
 	return r.planReplacement(ctx, f, at, fmt.Sprintf("Kafka cannot remove partitions, so a change from %d to %d replaces the topic", now, wanted), fmt.Sprintf("To keep the topic, set partitions = %d.", now))
 }
 
-// planReplacement returns an error if the topic is protected, and otherwise reports the lost records.
+// planReplacement returns an error if the topic is protected, and reports the lost records.
 func (r *Resource) planReplacement(ctx context.Context, f former, at path.Path, cause, keep string) diag.Diagnostics {
-	if diags := r.protect(f, at, cause, keep); diags.HasError() {
-		return diags
-	}
-
-	var diags diag.Diagnostics
+	diags := r.protect(f, at, cause, keep)
 	for _, d := range r.reportDeletion(ctx, f, cause+": apply deletes it with all its records and creates an empty one.") {
 		diags.Append(diag.WithPath(at, d))
 	}
