@@ -13,6 +13,7 @@
 //	records.go       facts about records, and counts from them; unread.go: which of them groups have not read
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go at each of its brokers
 //	writes.go        facts about the latest records of a topic
+//	replacement.go   what other resources have declared for a topic that is replaced
 //	keyorder.go      key_order
 //	outage.go        findings about configs that stop clients or brokers
 //	limits.go        rules: values that are too low

@@ -48,4 +48,8 @@ var checks = []check{
 	// TopicDeletion
 	{"the records of a deleted topic", on(deletedRecords), fails},
 	{"the Streams applications of a deleted topic", on(deletedFromStreams), notes},
+
+	// TopicReplacement, TopicPart
+	{"the other resources of a replaced topic", on(replacedWithParts), notes},
+	{"whether the topic of a resource is replaced", on(partOfReplacedTopic), notes},
 }

@@ -15,7 +15,8 @@ type Facts struct {
 	kafka    cluster
 	settings Settings
 
-	changes plannedChanges
+	changes      plannedChanges
+	replacements plannedReplacements
 
 	aclChanges       plannedACLs
 	acls             lazy.Cell[listedACLs]

@@ -211,6 +211,7 @@ func (r *Resource[M, P]) ModifyPlan(ctx context.Context, req resource.ModifyPlan
 	case exists && entity == former:
 		request.State, request.ReloadStores = state.Common().Values, r.Reloads != nil && r.Reloads(config, state)
 		planned, diags = r.part.PlanUpdate(ctx, request)
+		diags.Append(r.part.checkReplacedTopic(ctx, entity, r.Type)...)
 	case known:
 		planned, diags = r.part.PlanCreate(ctx, request)
 	default:

@@ -5,9 +5,11 @@ package configs
 import (
 	"context"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
@@ -22,6 +24,14 @@ func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
 		Secrets: p.Secrets,
 		Request: runstate.PlanToken(ctx),
 	}
+}
+
+// checkReplacedTopic warns if the plan replaces the topic whose configs a resource has in its state.
+func (p *Part) checkReplacedTopic(ctx context.Context, entity kafkaapi.Entity, typeName string) diag.Diagnostics {
+	if entity.Type != kafkaapi.EntityTopic {
+		return nil
+	}
+	return p.Run.CheckRisks(ctx, &riskcheck.TopicPart{Topic: entity.Name, Part: risk.Part{Resource: typeName, Manages: "configs"}})
 }
 
 // NewTopic describes the configs of a topic that does not exist yet to the risk checks.

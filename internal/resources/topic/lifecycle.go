@@ -105,7 +105,7 @@ func (r *Resource) deleteTopic(ctx context.Context, f former, id string) diag.Di
 // topic, if another resource of the plan declares the topic or its configs, or if the brokers would not create
 // it.
 func (r *Resource) planCreate(
-	ctx context.Context, t declaredTopic, replicas assignment.Change, private shared.PrivateReader,
+	ctx context.Context, t declaredTopic, replicas assignment.Change, private shared.PrivateReader, remember shared.PrivateWriter,
 ) (assignment.Fields, diag.Diagnostics) {
 	replaced, diags := shared.ReadPrivate[former](ctx, private, formerKey)
 	diags.Append(r.protect(replaced, path.Empty(), "This plan replaces the resource", keepResource)...)
@@ -115,6 +115,9 @@ func (r *Resource) planCreate(
 	}
 	if !r.mayDelete(replaced) {
 		diags.Append(r.risksOfSuccessor(ctx, t, diags)...)
+	}
+	if replaced.Name != "" && replaced.Name == t.Name {
+		diags.Append(postpone(ctx, remember, r.reportReplacement(ctx, t.Name))...)
 	}
 
 	replicas.Creates = true
@@ -139,6 +142,7 @@ func (r *Resource) planCreate(
 			replaced = tainted
 			const reason = "The resource is tainted. To keep the topic, run terraform untaint with its address."
 			diags.Append(r.reportDeletion(ctx, tainted, reason)...)
+			diags.Append(r.reportReplacement(ctx, t.Name)...)
 		}
 	}
 

@@ -7,6 +7,7 @@
 //	lifecycle.go          creates, changes and deletes the topic
 //	validate.go           lets brokers validate a new topic, and factor.go a new replication factor
 //	protection.go         deletion_protection, and tainted.go for a tainted resource
+//	replacement.go        what other resources have declared for a replaced topic
 //	move.go               moved blocks from kafka_topic_config and kafka_topic_assignment
 //	datasource_topic.go   the data source kafka_topic
 //	datasource_topics.go  the data source kafka_topics
@@ -114,7 +115,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	switch {
 	case !exists:
 		plan.ID = plan.Name
-		plan.replicaFields, diags = r.planCreate(ctx, config.topic(), change, req.Private)
+		plan.replicaFields, diags = r.planCreate(ctx, config.topic(), change, req.Private, resp.Private)
 		resp.Diagnostics.Append(diags...)
 	case !plan.Name.Equal(state.Name):
 		resp.Diagnostics.Append(r.planRename(ctx, state.former(), plan.Name)...)
@@ -123,6 +124,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		resp.Diagnostics.Append(r.planFewerPartitions(ctx, state.former(), has, wants, private.GrewFrom)...)
 		resp.Diagnostics.Append(r.risksOfSuccessor(ctx, config.topic(), resp.Diagnostics)...)
 		resp.RequiresReplace.Append(path.Root(attrPartitions))
+		if !runstate.IsInvalid(resp.Diagnostics) {
+			resp.Diagnostics.Append(r.reportReplacement(ctx, state.Name.ValueString())...)
+		}
 	default:
 		change.State, change.Private = &state.replicaFields, private
 		plan.ID, plan.TopicID = state.ID, state.TopicID
@@ -241,6 +245,9 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	defer cancel()
 	if !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(r.deleteTopic(ctx, state.former(), state.TopicID.ValueString())...)
+	}
+	if !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(postponed(ctx, req.Private)...)
 	}
 	if !resp.Diagnostics.HasError() && state.ReassignmentPending.ValueBool() {
 		resp.Diagnostics.Append(r.replicas.Unthrottle(ctx, state.Name.ValueString(), private)...)

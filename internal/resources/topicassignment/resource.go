@@ -23,6 +23,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -40,7 +42,10 @@ var (
 )
 
 // Resource is kafka_topic_assignment. The part is nil before the provider is configured.
-type Resource struct{ part *assignment.Part }
+type Resource struct {
+	run  *runstate.Run
+	part *assignment.Part
+}
 
 type model struct {
 	Topic types.String `tfsdk:"topic"`
@@ -86,7 +91,7 @@ func (r *Resource) IdentitySchema(_ context.Context, _ resource.IdentitySchemaRe
 // Configure connects the resource to the cluster of the provider.
 func (r *Resource) Configure(_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse) {
 	if run, ok := req.ProviderData.(*runstate.Run); ok {
-		r.part = assignment.New(run)
+		r.run, r.part = run, assignment.New(run)
 	}
 }
 
@@ -129,6 +134,10 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	plan.Fields, diags = r.part.Plan(ctx, change)
 	resp.Diagnostics.Append(diags...)
+	if change.State != nil {
+		part := &riskcheck.TopicPart{Topic: change.Topic, Part: risk.Part{Resource: typeName, Manages: "replicas"}}
+		resp.Diagnostics.Append(r.run.CheckRisks(ctx, part)...)
+	}
 	resp.Diagnostics.Append(resp.Plan.Set(ctx, plan)...)
 }
 
