@@ -5,6 +5,7 @@ package kafkaapi
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -181,9 +182,14 @@ const (
 	MechanismGSSAPI      = transport.MechanismGSSAPI
 )
 
-// Remedy returns the sentence that says how to correct a failed connection or a problem with the controllers,
-// empty for every other error.
-func Remedy(err error) string { return cmp.Or(controllerRemedy(err), transport.Remedy(err)) }
+// Remedy returns the sentence that says how to correct a failed connection, a problem with the controllers or
+// brokers that are away, empty for every other error.
+func Remedy(err error) string {
+	if away, ok := errors.AsType[*BrokersAwayError](err); ok {
+		return away.remedy()
+	}
+	return cmp.Or(controllerRemedy(err), transport.Remedy(err))
+}
 
 // SplitConnectText splits the text of a ConnectError into the kind of problem and the detail. These errors are
 // the same for all resources.

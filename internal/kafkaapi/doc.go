@@ -8,7 +8,7 @@
 // Cached are for a refresh, and may return an earlier response.
 //
 //	configs          entity.go has the objects with configs; describeconfigs.go, alterconfigs.go, configresources.go
-//	topics           topics.go, topicname.go, createtopics.go, deletetopics.go, reassignments.go, topicstate.go
+//	topics           topics.go, topicname.go, createtopics.go, awaybrokers.go, deletetopics.go, reassignments.go, topicstate.go
 //	replicas         health.go: which are healthy, and which a reassignment waits for; logdirs.go: their disks
 //	read-only plans  standin.go: validates topics under another name
 //	records          offsets.go; writes.go: the latest timestamps; producers.go: transaction markers

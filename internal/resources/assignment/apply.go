@@ -240,7 +240,8 @@ func (a *applying) addPartitions(ctx context.Context) error {
 		moving := display.IDs(slices.Sorted(maps.Keys(a.now.Moving)))
 		return unfinished(err, "partitions "+moving+" are still being moved, and partitions can be added only after that")
 	}
-	if err := requestPartitions(ctx, a.kafka, a.now, a.wanted, false); err != nil {
+	request := func() error { return requestPartitions(ctx, a.kafka, a.now, a.wanted, false) }
+	if err := a.kafka.AwaitBrokers(ctx, request); err != nil {
 		return err
 	}
 	err := a.poll(ctx, func() bool { return len(a.now.target) >= len(a.wanted) })

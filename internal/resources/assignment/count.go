@@ -69,7 +69,7 @@ func (p *operation) planCount(ctx context.Context, s snapshot) {
 	}
 
 	if p.run.PlanValidation != runstate.ValidationOff {
-		p.reportValidation(p.requestCount(ctx, true))
+		p.reportValidation(ctx, p.requestCount(ctx, true))
 	}
 	if !p.diags.HasError() {
 		p.reportNewPartitions(ctx, added, p.declared.partitions, "The cluster chooses the brokers of the new partitions.")
@@ -83,7 +83,7 @@ func (p *operation) requestCount(ctx context.Context, validateOnly bool) error {
 // applyCount adds the partitions that planCount has planned, and returns the new state.
 func (a *applying) applyCount(ctx context.Context) Result {
 	if added := a.checkCount(ctx, a.now); added > 0 && !a.diags.HasError() {
-		err := a.requestCount(ctx, false)
+		err := a.kafka.AwaitBrokers(ctx, func() error { return a.requestCount(ctx, false) })
 		if err == nil {
 			err = a.awaitCount(ctx)
 		}

@@ -28,6 +28,17 @@ func downWarning(topic, finding string) diag.Diagnostic {
 			"placement.brokers.")
 }
 
+// WarnOfAwayBrokers returns the warning that takes the place of a rejected validation if the apply waits for its cause,
+// and otherwise nil. A plan still fails for brokers that are down, because nothing says that they come back.
+func (p *Part) WarnOfAwayBrokers(topic string, err error) diag.Diagnostics {
+	away, ok := errors.AsType[*kafkaapi.BrokersAwayError](err)
+	if !ok || away.MayBeDown && !p.run.Command.ExpectsApply() && !p.run.Command.IsApplying() {
+		return nil
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic("New partitions wait for a broker", fmt.Sprintf(
+		"For topic %q, %s The apply waits for that within its timeout.", topic, display.Sentence(away.Error())))}
+}
+
 func areDown(brokers []int32) string {
 	return fmt.Sprintf("Brokers %s are down and get replicas.", display.IDs(brokers))
 }

@@ -33,6 +33,8 @@ type Kafka interface {
 	WithDefaultCounts(ctx context.Context, t kafkaapi.NewTopic) (kafkaapi.NewTopic, error)
 	ValidateTopic(ctx context.Context, t kafkaapi.NewTopic) (kafkaapi.NewTopic, error)
 	AddPartitions(ctx context.Context, added kafkaapi.NewPartitions, validateOnly bool) error
+	BlameAwayBrokers(ctx context.Context, err error) error
+	AwaitBrokers(ctx context.Context, write func() error) error
 	ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (map[string]map[int32]error, error)
 }
 

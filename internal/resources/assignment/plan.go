@@ -213,7 +213,7 @@ func (p *operation) check(ctx context.Context, s snapshot, wanted, before placem
 		p.planCount(ctx, s)
 		return
 	}
-	if p.reportValidation(err); runstate.IsInvalid(p.diags) {
+	if p.reportValidation(ctx, err); runstate.IsInvalid(p.diags) {
 		return
 	}
 	p.warnOfCost(ctx, c, showAll)
@@ -244,8 +244,13 @@ func (p *operation) validateNewPartitions(ctx context.Context, s snapshot, wante
 }
 
 // reportValidation reports the result of a validation of new partitions.
-func (p *operation) reportValidation(err error) {
+func (p *operation) reportValidation(ctx context.Context, err error) {
 	if err == nil {
+		return
+	}
+	err = p.kafka.BlameAwayBrokers(ctx, err)
+	if waits := p.WarnOfAwayBrokers(p.Topic, err); waits != nil {
+		p.diags.Append(waits...)
 		return
 	}
 	if diagnostics.IsNotValidated(err) {

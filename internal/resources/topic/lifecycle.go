@@ -230,12 +230,16 @@ func (r *Resource) create(ctx context.Context, t declaredTopic) error {
 	if err := r.run.Connected(); err != nil {
 		return err
 	}
-	planned, err := r.replicas.NewTopic(ctx, t.Name, t.Replicas)
-	if err != nil {
-		return err
-	}
-	planned.Configs, _ = t.Configs.Declared()
-	return r.run.Kafka.CreateTopic(ctx, planned)
+
+	// Each try chooses the replicas again, because a broker may have stopped meanwhile.
+	return r.run.Kafka.AwaitBrokers(ctx, func() error {
+		planned, err := r.replicas.NewTopic(ctx, t.Name, t.Replicas)
+		if err != nil {
+			return err
+		}
+		planned.Configs, _ = t.Configs.Declared()
+		return r.run.Kafka.CreateTopic(ctx, planned)
+	})
 }
 
 // planUpdate returns the planned replicas and configs of a topic that is in state.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
@@ -26,6 +27,10 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	replaces := compared(replaced.Name) == compared(t.Name)
 	declared, known := t.Configs.Declared()
 	planned, underItsName, err := r.askBrokers(ctx, t, replaces)
+	err = r.run.Kafka.BlameAwayBrokers(ctx, err)
+	if waits := r.replicas.WarnOfAwayBrokers(t.Name, err); waits != nil {
+		diags, err = waits, nil
+	}
 
 	var notValidated error
 	if diagnostics.IsNotValidated(err) {
@@ -150,7 +155,7 @@ func (t declaredTopic) checkCounts(partitions, replicationFactor int32) (diags d
 // rejection returns why a topic cannot be created, on the attribute that causes it. With asWarning, invalid configs
 // are only a warning.
 func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary string, err error, asWarning bool) diag.Diagnostic {
-	detail := diagnostics.Explain(err, "Correct the configuration; nothing was written.")
+	detail := diagnostics.Explain(err, r.remedy(ctx, err))
 	at, aboutReplicas := t.Replicas.PathOf(err)
 	switch {
 	case errors.Is(err, kafkaapi.ErrTopicExists):
@@ -168,6 +173,24 @@ func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary strin
 		return diag.NewAttributeErrorDiagnostic(at, summary, detail)
 	}
 	return diag.NewErrorDiagnostic(summary, detail)
+}
+
+// remedy returns what to do about a topic that cannot be created. It is empty if the error says nothing about the
+// configuration.
+func (r *Resource) remedy(ctx context.Context, err error) string {
+	rejected, isOfKafka := errors.AsType[*kafkaapi.Error](err)
+	if errors.Is(err, kafkaapi.ErrBrokerUnavailable) || isOfKafka && (rejected.Temporary() || rejected.CodeName == "UNKNOWN_SERVER_ERROR") {
+		return ""
+	}
+
+	_, tooFew := errors.AsType[*placement.TooFewBrokersError](err)
+	if tooFew || isOfKafka && rejected.CodeName == "INVALID_REPLICATION_FACTOR" {
+		if _, complete, _ := r.run.Kafka.CachedBrokers(ctx); !complete {
+			return "The cluster does not list brokers that are down. If one is down or restarting, run it again when it is back. " +
+				"If none is, declare fewer replicas; nothing was written."
+		}
+	}
+	return "Correct the configuration; nothing was written."
 }
 
 const addMovedBlock = "add a moved block: then nothing changes on the cluster."

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package kafkaapi
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
+)
+
+// BrokersAwayError means that Kafka has rejected new partitions only because brokers are shutting down or are down.
+// Nothing was written, and the same request works later. It matches no other error, so nothing takes it for an invalid one.
+type BrokersAwayError struct {
+	// MayBeDown says that the brokers may have stopped, which can last. A controlled shutdown ends by itself.
+	MayBeDown bool
+
+	rejected *Error
+	// timedOut says that AwaitBrokers has waited in vain.
+	timedOut bool
+}
+
+func (e *BrokersAwayError) Error() string {
+	state := "a broker is in controlled shutdown, as during a rolling restart"
+	if e.MayBeDown {
+		state = "all brokers of a new partition are down or in controlled shutdown"
+	}
+	if e.timedOut {
+		state += ", and that lasted until the timeout"
+	}
+	return state + ". Kafka says: " + e.rejected.Error()
+}
+
+func (e *BrokersAwayError) remedy() string {
+	if e.MayBeDown {
+		return "Start these brokers, or wait until they are back, and run it again."
+	}
+	return "Run it again when the broker has stopped or is back."
+}
+
+// wantedReplicas matches the message with which KRaft rejects a number of replicas.
+var wantedReplicas = regexp.MustCompile(`target replication factor of (\d+) cannot be reached`)
+
+// BlameAwayBrokers returns a *BrokersAwayError in place of an error about new partitions that has such a cause, and any
+// other error as it is. KRaft assigns replicas to brokers that are down, but not to one in controlled shutdown. No response
+// shows that state, so it follows from a cluster that lists enough brokers.
+func (c *Client) BlameAwayBrokers(ctx context.Context, err error) error {
+	rejected, ok := errors.AsType[*Error](err)
+	if !ok || !errors.Is(err, ErrInvalidReplicas) {
+		return err
+	}
+	hasNoLeader := strings.Contains(rejected.Message, "fenced or in controlled shutdown")
+	found := wantedReplicas.FindStringSubmatch(rejected.Message)
+	if !hasNoLeader && found == nil {
+		return err
+	}
+
+	brokers, complete, listErr := c.RegisteredBrokers(ctx)
+	if hasNoLeader {
+		_, anyFenced := find(brokers, func(b Broker) bool { return b.Fenced })
+		return &BrokersAwayError{rejected: rejected, MayBeDown: anyFenced || !complete}
+	}
+	if wanted, _ := strconv.Atoi(found[1]); listErr == nil && wanted <= len(brokers) && wanted <= len(brokers)-len(c.CordonedBrokers(ctx)) {
+		return &BrokersAwayError{rejected: rejected}
+	}
+	return err
+}
+
+// AwaitBrokers repeats a write of new partitions while brokers are away, until the context ends.
+func (c *Client) AwaitBrokers(ctx context.Context, write func() error) error {
+	var last error
+	var away *BrokersAwayError
+	ended := poll.Until(ctx, 250*time.Millisecond, 2*time.Second, func() (bool, error) {
+		last = c.BlameAwayBrokers(ctx, write())
+		return !errors.As(last, &away), nil
+	})
+
+	// A write that the deadline has cut short says less than the rejection before it.
+	isWaiting := ended != nil || last != nil && ctx.Err() != nil
+	switch {
+	case away == nil || !isWaiting:
+		return last
+	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+		away.timedOut = true
+		return away
+	default:
+		return ctx.Err()
+	}
+}
