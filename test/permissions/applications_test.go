@@ -111,6 +111,18 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 	a.Plan(onGroup, nil).Diagnostics.OneWarning(t).Expect(t, a.name+`" has 1 member`, "moved block", id)
 	a.Plan(a.credential, nil).Diagnostics.OneWarning(t).Expect(t, "credential may stop", a.topic, "has 1 member")
 
+	a.Plan(a.credential, credentialOf(a.name).With("scram_iterations", 8192)).Diagnostics.OneWarning(t).Expect(t, "password again")
+
+	idle := a.name + "-idle"
+	a.appliedForNow(allowing(idle, "Describe", "Topic", a.topic))
+	if said := a.Plan(a.applied(a.credential.Type, credentialOf(idle)), nil).Diagnostics.OneWarning(t); said.Contains("Group") {
+		t.Errorf("The note names a group that the user may not join: %s", said)
+	}
+
+	retired := a.Walk()
+	retired.Refresh(onTopic).None(t)
+	append(retired.Plan(onTopic, nil).Diagnostics, retired.Plan(onGroup, nil).Diagnostics...).OneWarning(t).Expect(t, id)
+
 	renamed := a.Walk()
 	renamed.Plan(a.Resource("kafka_user_scram_credential"), credentialOf(a.name))
 	renamed.Plan(a.credential, nil).Diagnostics.Expect(t, "credential may stop", "moved block")
@@ -133,6 +145,23 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 	consumer.Close()
 	a.Plan(onTopic, nil).Diagnostics.None(t)
 	a.Plan(a.credential, nil).Diagnostics.None(t)
+}
+
+// Flink and Spark choose their partitions themselves, and commit offsets to a group that they never join.
+func TestACLsOfAGroupWithoutMembers(t *testing.T) {
+	a := newApplication(t)
+	all := []*acctest.Resource{a.allow("Read", "Topic", a.topic), a.allow("Read", "Group", a.name), a.credential}
+	a.Cluster.ProduceAged(t, a.topic, 0, 1, 2*time.Hour, 0)
+	a.becomePlanUser()
+	a.Provider["fail_on_risks"] = []string{"outage"}
+
+	a.Cluster.Commit(t, a.name, a.topic, 1)
+	a.Plan(all[0], nil).Diagnostics.None(t)
+
+	a.Cluster.Commit(t, a.name, a.topic, 2)
+	for _, r := range all {
+		a.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, fmt.Sprintf("Group %q has never had members", a.name))
+	}
 }
 
 // Terraform plans the destroy and the create of a renamed resource in any order, and may apply the destroy first.
@@ -262,5 +291,12 @@ func TestProtectedPrincipal(t *testing.T) {
 	config, id := credentialOf(a.name), "Risk: lockout:credential/"+a.name
 	a.Plan(a.credential, nil).Diagnostics.One(t).Expect(t, "lose its credential", id)
 	a.Plan(a.credential, config.With("password", "other")).Diagnostics.One(t).Expect(t, "new password", id)
+	a.Plan(a.credential, config.With("scram_iterations", 8192)).Diagnostics.None(t)
+	a.Plan(a.Resource(a.credential.Type), config).Diagnostics.One(t).Expect(t, "new password", id)
+
+	t.Log("After a rotation outside Terraform, the iterations bring back the former password.")
+	a.applied(a.credential.Type, config.With("password", "rotated").With("scram_iterations", 8192))
+	a.Plan(a.credential, config).Diagnostics.One(t).Expect(t, "new password", id)
+	a.admin.Apply(a.credential, config)
 	a.Plan(a.credential, config.With("scram_iterations", 8192)).Diagnostics.None(t)
 }

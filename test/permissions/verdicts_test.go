@@ -58,7 +58,58 @@ func everyChange(t *testing.T, h *acctest.Harness) []changeChoice {
 		})...)
 		choices = append(choices, choiceOfACLs(t, h, topic))
 	}
-	return choices
+	return append(choices, choiceOfState(t, h), choiceOfReader(t, h), choiceOfReplacement(t, h))
+}
+
+// choiceOfState gives a schema registry its topic on broker 1.
+func choiceOfState(t *testing.T, h *acctest.Harness) changeChoice {
+	t.Helper()
+	const topic = "_schemas"
+	h.Cluster.CreateTopicOn(t, topic, []int32{1})
+	if err := h.Client.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Key: []byte("key")}).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+
+	of := func(c configs) values { return values{"topic": topic, "config": c} }
+	declared := h.Create(topicConfig, of(configs{"cleanup.policy": "compact"}))
+	return changeChoice{
+		{{declared, nil}},
+		{{declared, of(configs{"cleanup.policy": "compact,delete"})}},
+		{{declared, of(configs{"cleanup.policy": "delete", "retention.ms": "-1"})}},
+	}
+}
+
+// choiceOfReader gives a topic a user whose group has no members.
+func choiceOfReader(t *testing.T, h *acctest.Harness) changeChoice {
+	t.Helper()
+	topic := h.Cluster.UniqueTopic(t, 1, 1)
+	h.Cluster.ProduceAged(t, topic, 0, 1, 0)
+	h.Cluster.Commit(t, topic, topic, 1)
+
+	onTopic, onGroup := h.Create("kafka_acl", allowing(topic, "Read", "Topic", topic)), h.Create("kafka_acl", allowing(topic, "Read", "Group", topic))
+	credential := h.Create("kafka_user_scram_credential", credentialOf(topic))
+	t.Cleanup(func() {
+		h.Context = context.Background()
+		h.Destroy(onTopic)
+		h.Destroy(onGroup)
+	})
+	return changeChoice{
+		{{onTopic, nil}, {onGroup, nil}, {credential, nil}},
+		{{onGroup, nil}, {credential, credentialOf(topic).With("scram_iterations", 8192)}},
+	}
+}
+
+// choiceOfReplacement gives a topic with a record a resource for its configs.
+func choiceOfReplacement(t *testing.T, h *acctest.Harness) changeChoice {
+	t.Helper()
+	name := testbed.UniqueName(t)
+	config := values{"name": name, "partitions": 2, "replication_factor": 1, "deletion_protection": false}
+	ofConfigs := values{"topic": name, "config": configs{"retention.ms": "-1"}}
+	topic, declared := h.Create("kafka_topic", config), h.Create(topicConfig, ofConfigs)
+	t.Cleanup(func() { h.Cluster.DeleteTopic(t, name) })
+	h.Cluster.ProduceAged(t, name, 0, 1, 0)
+
+	return changeChoice{{{topic, config.With("partitions", 1)}, {declared, ofConfigs}}}
 }
 
 // choicesOfTopic gives a topic its configs and a large old and a large new record.
@@ -112,7 +163,8 @@ func choiceOfACLs(t *testing.T, h *acctest.Harness, topic string) changeChoice {
 	}
 }
 
-// verdictOf plans the changes in one walk, and returns the IDs of the risks that fail it.
+// verdictOf plans the changes in one walk, and returns the IDs of the risks that fail it, and the titles of the notes
+// that depend on several resources.
 func verdictOf(t *testing.T, tf *acctest.Terraform, changes []resourceChange, inParallel bool) string {
 	t.Helper()
 	walk, said := tf.Walk(), make([]acctest.Diagnostics, len(changes))
@@ -138,6 +190,11 @@ func verdictOf(t *testing.T, tf *acctest.Terraform, changes []resourceChange, in
 			t.Errorf("Not a harm: %s", failure)
 		}
 		ids = append(ids, id)
+	}
+	for _, note := range slices.Concat(said...).Warnings() {
+		if strings.Contains(note.Summary, "without members") || strings.Contains(note.Summary, "Replaced topic") {
+			ids = append(ids, note.Summary)
+		}
 	}
 	slices.Sort(ids)
 	return strings.Join(slices.Compact(ids), " ")

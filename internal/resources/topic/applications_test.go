@@ -239,6 +239,21 @@ func TestEmptyTopicsOfAStreamsApplication(t *testing.T) {
 	former.Plan(former.resource, nil).Diagnostics.NoErrors(t)
 }
 
+func TestChangelogLosesCompaction(t *testing.T) {
+	t.Parallel()
+	application := testbed.UniqueName(t)
+	input, changelog := newEmpty(t, application+".in", values{}), newEmpty(t, application+"-store-changelog", values{"cleanup.policy": "compact"})
+	record := &kgo.Record{Topic: changelog.name, Key: []byte("key")}
+	if err := changelog.Client.ProduceSync(t.Context(), record).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+	changelog.plan("config", values{}).Diagnostics.OneWarning(t).Expect(t, "Compaction ends", changelog.name)
+
+	input.join(t, application, "consumer", "stream")
+	changelog.plan("config", values{}).Diagnostics.One(t).Expect(t, fmt.Sprintf("application %q", application), "\nRisk: data_loss:"+changelog.name)
+	changelog.plan("config", values{"retention.ms": "-1"}).Diagnostics.OneWarning(t).Expect(t, "Compaction ends")
+}
+
 // The member imitates the protocol type of Kafka Connect.
 func TestOffsetsOfConnectLoseCompaction(t *testing.T) {
 	t.Parallel()
