@@ -275,11 +275,7 @@ func LossNotChecked(object, subject, reason string) Finding {
 // Causes returns a line for each cause, with the values before and after the change.
 func (l Loss) Causes() string {
 	var lines []string
-	for _, c := range l.causes {
-		if c.Reason == "" && slices.ContainsFunc(l.causes, c.isExplainedBy) {
-			continue
-		}
-
+	for _, c := range joined(l.causes) {
 		line := c.Difference
 		if len(c.brokers) > 0 {
 			var names []string
@@ -300,7 +296,18 @@ func (l Loss) Causes() string {
 	return strings.Join(lines, "\n")
 }
 
-// isExplainedBy reports whether another cause has the same values, and a reason.
-func (c cause) isExplainedBy(other cause) bool {
-	return other.Reason != "" && other.Difference == c.Difference && other.others == c.others && slices.Equal(other.brokers, c.brokers)
+// joined returns the causes with the reasons of those whose values an earlier one already shows added to that one.
+func joined(causes []cause) []cause {
+	var all []cause
+	for _, c := range causes {
+		i := slices.IndexFunc(all, func(earlier cause) bool {
+			return strings.Contains(earlier.Difference, c.Difference) && earlier.others == c.others && slices.Equal(earlier.brokers, c.brokers)
+		})
+		if i < 0 {
+			all = append(all, c)
+		} else {
+			all[i].Reason = strings.TrimSpace(all[i].Reason + " " + c.Reason)
+		}
+	}
+	return all
 }

@@ -14,7 +14,7 @@ func aclCases() map[string]cases {
 	return map[string]cases{
 		"the lockouts by an ACL":                      lockoutCases(),
 		"the gap between a deleted ACL and a new one": gapCases(),
-		"the applications that need an ACL":           merged(consumerCases(), producerCases(), streamsACLCases(), transactionCases()),
+		"the applications that need an ACL":           merged(consumerCases(), withoutMembersCases(), producerCases(), streamsACLCases(), transactionCases()),
 	}
 }
 
@@ -159,6 +159,37 @@ func consumerCases() cases {
 	}
 }
 
+func withoutMembersCases() cases {
+	const onTopic, onGroup = "Allow app Read Topic orders", "Allow app Read Group flink"
+	allowed := given{acls(onTopic, onGroup), topic("orders", "", records(5, day).then(5, time.Minute))}
+	flink := consumer("flink").stopped().ofType("")
+	running, named := allowed.and(groups(flink.at("orders", 6))), want{note(`Group "flink" has never had members`)}
+
+	withMembers := allowed.and(groups(consumer("flink", "orders")))
+	inOnePlan := func(c *fakeCluster) { c.settings.IsOnePlan = func() bool { return true } }
+
+	return cases{
+		harm: scenarios{
+			"Flink loses its topic": {given: running, change: removeACL(onTopic), want: named},
+			"Flink loses its group": {given: running, change: removeACL(onGroup), want: named},
+			"an apply repeats an outage": {
+				given: withMembers, earlier: []Change{removeACL(onTopic)}, change: removeACL(onGroup), want: want{harm("outage:orders")},
+			},
+		},
+		beside: scenarios{
+			"Flink has read only old records": {given: allowed.and(groups(flink.at("orders", 5))), change: removeACL(onTopic)},
+			"the group has had members":       {given: allowed.and(groups(flink.ofType("consumer").at("orders", 6))), change: removeACL(onTopic)},
+			"Flink reads another topic": {
+				given: allowed.and(groups(flink.at("bills", 6))), change: removeACL(onTopic), unsent: []request{readWrites},
+			},
+			"a plan has the outage already": {given: withMembers.and(inOnePlan), earlier: []Change{removeACL(onTopic)}, change: removeACL(onGroup)},
+		},
+		unread: scenarios{
+			"the records of Flink": {given: running.and(denied(readWrites)), change: removeACL(onTopic), want: want{note(`"flink"`, reasonFor(readWrites))}},
+		},
+	}
+}
+
 func producerCases() cases {
 	const literal, prefixed, all = "Allow app Write Topic orders", "Allow app Write Topic ord*", "Allow app Write Topic *"
 	const idempotent = "Allow app IdempotentWrite Cluster"
@@ -288,6 +319,7 @@ func credentialCases() map[string]cases {
 	ofApp := func(change risk.CredentialChange) Credentials {
 		return Credentials{Other: Credential{User: "app", Mechanism: "SCRAM-SHA-512", Change: change}}
 	}
+	overwrites := func(change risk.CredentialChange) Credentials { return Credentials{Overwritten: ofApp(change).Other} }
 	deleted := ofApp(risk.DeletesCredential)
 	reader := given{acls("Allow app Read Topic orders", "Allow app Read Group app"), topic("orders", "")}
 	running := reader.and(groups(consumer("app", "orders")))
@@ -305,16 +337,31 @@ func credentialCases() map[string]cases {
 			harm: scenarios{
 				"deleted":      {given: given{protected("User:app")}, change: deleted, want: want{harm("lockout:credential/app", "lose its credential")}},
 				"new password": {given: given{protected("User:app")}, change: ofApp(risk.OtherPassword), want: want{harm("lockout:credential/app", "new password")}},
+				"overwritten":  {given: given{protected("User:app")}, change: overwrites(risk.OtherPassword), want: want{harm("lockout:credential/app")}},
 			},
 			beside: scenarios{
+				"written again": {given: given{protected("User:app")}, change: ofApp(risk.RewritesPassword)},
 				"same password": {given: given{protected("User:app")}, change: ofApp(risk.KeepsPassword)},
 				"another user":  {given: given{protected("User:apply")}, change: deleted},
 			},
-			unread: scenarios{"protected_principals": {given: given{protected("")}, change: deleted, want: want{unchecked("lockout:credential/app")}}},
+			unread: scenarios{
+				"protected_principals": {given: given{protected("")}, change: deleted, want: want{unchecked("lockout:credential/app")}},
+				"credentials":          {given: given{protected("User:app")}, change: overwrites(risk.UnknownPassword), want: want{unchecked("lockout:credential/app")}},
+			},
 		},
 		"the applications that log in with a credential": {
 			harm: scenarios{
-				"a consumer": {given: running, change: deleted, want: want{note("deletes the", `Group "app" has 2 members`)}, unsent: []request{readWrites}},
+				"a consumer":    {given: running, change: deleted, want: want{note("deletes the", `Group "app" has 2 members`)}, unsent: []request{readWrites}},
+				"written again": {given: running, change: ofApp(risk.RewritesPassword), want: want{note("password again", "outside Terraform")}},
+				"overwritten":   {given: running, change: overwrites(risk.OtherPassword), want: want{note("a new password")}},
+				"the group of another user": {
+					given: reader.and(groups(consumer("billing", "orders"))), change: deleted, want: want{note(`"orders"`).without("billing")},
+				},
+				"also a group without members": {
+					given: running.and(acls("Allow app Read Group flink"), topic("orders", "", records(1, time.Minute)),
+						groups(consumer("flink").stopped().ofType("").at("orders", 1))),
+					change: deleted, want: want{note(`Group "flink"`, `also run group "app"`)},
+				},
 				"a producer": {
 					given:  given{acls("Allow app Write Topic orders"), topic("orders", "", records(1, time.Minute))},
 					change: ofApp(risk.OtherPassword), want: want{note("writes a new password", "got a record")},

@@ -10,7 +10,7 @@ import (
 
 func brokerCases() map[string]cases {
 	return map[string]cases{
-		"the records that a default deletes":     defaultLossCases(),
+		"the records that a default deletes":     merged(defaultLossCases(), inheritedCompactionCases()),
 		"a default with the configs of topics":   defaultWithTopicCases(),
 		"several changes of min.insync.replicas": severalMinimumCases(),
 		"the values of a broker's configs":       brokerValueCases(),

@@ -22,7 +22,10 @@ func deletedRecordCases() cases {
 
 	return cases{
 		harm: scenarios{
-			"records":                   {given: orders, change: deletion, want: want{harm("data_loss:orders", "up to 10 records (about 1000 B)")}, unsent: []request{readProducers}},
+			"records": {given: orders, change: deletion, want: want{harm("data_loss:orders", "up to 10 records (about 1000 B)")}, unsent: []request{readProducers}},
+			"beside the protection": {
+				given: orders, change: TopicDeletion{Topic: "orders", IsBlocked: true}, want: want{harm("data_loss:orders").without("deletable_topics")},
+			},
 			"tiered records":            {given: given{topic("orders", "", records(10, day).localFrom(8))}, change: deletion, want: want{harm("data_loss:orders", "about 1000 B")}},
 			"an internal topic":         {given: empty.and(internal), change: deletion, want: want{harm("outage:orders", "Internal topic")}},
 			"an unread record":          {given: orders.and(lacksLast), change: deletion, want: want{unread("will be deleted", "has not read 1 of them").without("markers", "no longer")}},
@@ -45,6 +48,7 @@ func deletedRecordCases() cases {
 		},
 		beside: scenarios{
 			"no record":              {given: empty, change: deletion, want: want{note("Topic without records", deletion.Reason).without("protected")}},
+			"no record, and blocked": {given: empty, change: TopicDeletion{Topic: "orders", IsBlocked: true}},
 			"no record, and Streams": {given: empty.and(groups(streams("shop", "orders"))), change: deletion},
 			"no record in a protected topic": {
 				given: empty, change: TopicDeletion{Topic: "orders", IsProtected: true}, want: want{note("All records of topic \"orders\" will be deleted\n", "deletable_topics")},

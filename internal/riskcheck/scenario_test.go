@@ -36,7 +36,9 @@ type scenario struct {
 // casesByCheck returns the cases by the name of their check.
 func casesByCheck() map[string]cases {
 	all := map[string]cases{}
-	for _, some := range []map[string]cases{aclCases(), credentialCases(), topicCases(), brokerCases(), partitionCases(), quotaCases(), deletionCases()} {
+	for _, some := range []map[string]cases{
+		aclCases(), credentialCases(), topicCases(), brokerCases(), partitionCases(), quotaCases(), deletionCases(), replacementCases(),
+	} {
 		maps.Copy(all, some)
 	}
 	return all
