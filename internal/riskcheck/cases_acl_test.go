@@ -269,8 +269,11 @@ func streamsACLCases() cases {
 			"other groups are hidden":   {given: allowed.and(groups(streams("shop")), denied(readGroups)), change: removeACL(writes), want: internal},
 		},
 		beside: scenarios{
-			"Streams has stopped":              {given: allowed.and(groups(streams("shop").stopped())), change: removeACL(writes)},
-			"a plain consumer has the name":    {given: allowed.and(groups(consumer("shop", changelog))), change: removeACL(writes)},
+			"Streams has stopped":           {given: allowed.and(groups(streams("shop").stopped())), change: removeACL(writes)},
+			"a plain consumer has the name": {given: allowed.and(groups(consumer("shop", changelog))), change: removeACL(writes)},
+			"the ACL names a changelog that does not exist": {
+				given: allowed.and(groups(streams("shop", "orders")), acls("Allow shop Write Topic old-changelog")), change: removeACL("Allow shop Write Topic old-changelog"),
+			},
 			"brokers show other changelogs":    {given: allowed.and(groups(streams("shop").withStreamsProtocol("shop-sums-changelog"))), change: removeACL(writes)},
 			"a longer name owns the changelog": {given: allowed.and(groups(streams("shop"), streams("shop-v1").stopped())), change: removeACL(writes)},
 		},

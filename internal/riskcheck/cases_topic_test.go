@@ -92,6 +92,13 @@ func inheritanceCases() cases {
 			"a follower has a shorter default": {given: orders.and(brokerHas(2, oneDay)), change: reset(), want: atSecond},
 			"brokers may only describe topics": {given: orders.and(brokerHas(2, oneDay), denied(readBrokerConfigs)), change: reset(), want: atSecond},
 			"partitions may not be described":  {given: orders.and(brokerHas(2, oneDay), denied(readPartitions)), change: reset(), want: atSecond},
+			"an earlier topic hides the default of a follower": {
+				given: given{
+					topic("audit", "retention.ms=1000"), topic("orders", "", records(10, 2*day).on(1, 2)), brokerHas(1, oneDay),
+					denied(readBrokerConfigs), func(c *fakeCluster) { c.omitsOverridden = true },
+				},
+				earlier: []Change{setTopic("audit", "retention.ms=2000")}, change: setTopic("orders", "retention.ms=86400000"), want: atSecond,
+			},
 			"the plan also shortens the default": {
 				given: orders, earlier: []Change{setDefault(oneDay)}, change: reset(),
 				want: want{harm("data_loss:orders", "includes the planned change of the cluster default")},

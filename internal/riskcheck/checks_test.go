@@ -22,3 +22,23 @@ func TestChecksThatPassWithoutTheirFactsHaveANote(t *testing.T) {
 		}
 	}
 }
+
+// A cluster whose address is unknown is usually new, so only changes that can delete records have a finding.
+func TestChangesWhileTheClusterIsUnknown(t *testing.T) {
+	const reason = "bootstrap_servers is not known."
+	facts := NewFacts(nil, Settings{Offline: reason})
+	loss := unchecked("unread_data_loss:orders", reason)
+
+	want{loss}.check(t, Check(t.Context(), facts, TopicDeletion{Topic: "orders"}))
+	want{loss.quiet()}.check(t, Check(t.Context(), facts, setTopic("orders", "retention.ms=1")))
+	want{}.check(t, Check(t.Context(), facts, setTopic("orders", "max.message.bytes=1")))
+	want{}.check(t, Check(t.Context(), facts, Growth{Topic: "orders"}))
+	want{}.check(t, Check(t.Context(), NewFacts(nil, Settings{}), TopicDeletion{Topic: "orders"}))
+}
+
+func TestFindingsOfAChangeHaveTheOrderOfTheList(t *testing.T) {
+	cluster := given{topic("orders", "", records(1, day)), groups(streams("shop", "orders").at("orders", 1))}.cluster()
+
+	findings := Check(t.Context(), cluster.facts(), TopicDeletion{Topic: "orders"})
+	want{harm("data_loss:orders"), harm("outage:orders")}.check(t, findings)
+}

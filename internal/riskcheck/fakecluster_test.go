@@ -34,7 +34,9 @@ type fakeCluster struct {
 	forgets struct{ may, certainly bool }
 	// hidesUnknown says that Terraform may describe no other topics and transactional IDs than the existing ones.
 	hidesUnknown bool
-	settings     Settings
+	// omitsOverridden says that the description of a topic lacks the values that its own configs override.
+	omitsOverridden bool
+	settings        Settings
 
 	// errs has the requests that fail, and sent all that the checks have made.
 	errs map[request]error
@@ -212,7 +214,9 @@ func (c *fakeCluster) configsAt(broker int32, entity kafkaapi.Entity, options ka
 			if entity.Type == kafkaapi.EntityBroker {
 				name = brokerName
 			}
-			layers[name] = append(layers[name], layer(brokerName, value, sources[i]))
+			if !c.omitsOverridden || len(layers[name]) == 0 || layers[name][0].Source != kafkaapi.SourceDynamicTopic {
+				layers[name] = append(layers[name], layer(brokerName, value, sources[i]))
+			}
 		}
 	}
 

@@ -3,6 +3,8 @@
 package riskcheck
 
 import (
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -71,5 +73,27 @@ func TestRetentionOf(t *testing.T) {
 				t.Errorf("retention is %q, expected %q", got, test.want)
 			}
 		})
+	}
+}
+
+func TestBrokerGetsOnlyTheValuesThatItDoesNotReport(t *testing.T) {
+	reported := risk.Layers{risk.StaticLevel: values("retention.ms=1")}
+	base := risk.Layers{values("segment.ms=2"), values("retention.ms=3"), values("segment.ms=4"), values("segment.ms=5")}
+
+	got, want := completed(reported, base), risk.Layers{nil, nil, values("segment.ms=4"), values("retention.ms=1 segment.ms=5")}
+	if !slices.EqualFunc(got[:], want[:], maps.Equal) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestOnlyAControllerReadsItsOwnUncleanElection(t *testing.T) {
+	const key = "unclean.leader.election.enable"
+	for roles, counts := range map[string]bool{"broker": false, "broker,controller": true, "": true} {
+		layers := layersOf(kafkaapi.EntityConfigs{Entity: kafkaapi.BrokerEntity(1), Configs: []kafkaapi.Config{
+			{Name: "process.roles", Value: roles}, {Name: key, Value: "true", Source: kafkaapi.SourceDynamicBroker},
+		}})
+		if layers.Has(key) != counts {
+			t.Errorf("With the roles %q, the layers are %v", roles, layers)
+		}
 	}
 }
