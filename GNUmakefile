@@ -239,7 +239,8 @@ SAMPLE ?= 100
 MATCH  ?=
 
 # The tests of a package after a comma also judge the flips.
-mutated := $(addprefix ./internal/,configset risk riskcheck placement) ./internal/reassign,./internal/reassign/simulation
+mutated := ./internal/configset ./internal/risk,./internal/riskcheck ./internal/riskcheck ./internal/placement \
+  ./internal/reassign,./internal/reassign/simulation
 
 .PHONY: test-mutation
 test-mutation: have-go ## Flip single operators in the packages that decide, and list the flips that no test notices (PKG, SEED, SAMPLE, MATCH)

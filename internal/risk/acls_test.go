@@ -3,6 +3,7 @@
 package risk
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -85,6 +86,7 @@ func TestNewACL(t *testing.T) {
 		{"Deny tf Read Topic *", Closed, ""},
 		{"Deny tf All Topic ?", Closed, "lockout:deny/unknown?"},
 		{"Deny app All Topic ?", Closed, ""},
+		{"Deny * All Topic orders broker.example", Closed, ""},
 		{"Allow app Read Topic orders", Closed, ""},
 		{"Allow app Read Topic orders", Open, "lockout:first-acl/topic/orders"},
 		{"Allow app Read Topic ord+", MaybeOpen, "lockout:first-acl/topic/ord"},
@@ -111,5 +113,93 @@ func TestDenyOfASimilarUserDoesNotHideALockout(t *testing.T) {
 	const want = "lockout:user/CN=tf"
 	if got := verdicts(facts.Addition(entry("Deny CN=tf,O=shop All Topic orders"))); !strings.HasPrefix(got, want) {
 		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestDenyForEveryoneIsALockoutOutsideACLs(t *testing.T) {
+	facts := clusterWith(Self{OutsideACLs: true})
+	if got := verdicts(facts.Addition(entry("Deny * All Topic orders"))); got != "lockout:deny/topic/orders" {
+		t.Errorf("got %q", got)
+	}
+}
+
+// On a cluster with ACLs, a user that can list them without one of its own is a super user.
+func TestACLsOfOthersOnTheClusterShowASuperUser(t *testing.T) {
+	own := entry("Allow tf Alter Topic orders")
+	for _, other := range []string{"Allow app All Cluster kafka-cluster", "Deny tf Describe Cluster kafka-cluster", "Allow tf Create Cluster kafka-cluster"} {
+		facts := clusterWith(terraform, other, "Allow tf Alter Topic orders")
+		if got := verdicts(facts.Removal(own, map[ACL]ACL{own: {}})); got != "" {
+			t.Errorf("%s: %q", other, got)
+		}
+	}
+}
+
+func TestDefaultOfBrokersIsReadOnlyIfItMatters(t *testing.T) {
+	const own, other = "Allow tf Alter Topic orders", "Allow app Read Topic orders"
+
+	for name, c := range map[string]struct {
+		onCluster, removed, added string
+		want                      bool
+	}{
+		"own ACL, and the cluster has none":  {"", own, "", true},
+		"own Deny, and the cluster has none": {"", "", "Deny tf Alter Topic orders", true},
+		"own ACL":                            {clusterAdmin, own, "", false},
+		"ACL of another user":                {"", other, "", false},
+		"Deny of another user":               {"", "", "Deny app Read Topic orders", false},
+		"another own Allow":                  {"", "", "Allow tf Read Topic orders", false},
+		"first ACL of a topic":               {clusterAdmin, "", "Allow app Read Topic new", true},
+		"ACL of an administrator":            {clusterAdmin, clusterAdmin, "", true},
+	} {
+		if got := clusterWith(terraform, c.onCluster, own, other).DependsOnDefault(entry(c.removed), entry(c.added)); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestUnlistedACLsAreADoubtOnlyIfAccessIsTaken(t *testing.T) {
+	const doubt = "outage:acl/topic/orders?"
+	for change, want := range map[ACLChange]string{
+		{Removed: entry("Allow app Read Topic orders")}: doubt,
+		{Added: entry("Deny app Read Topic orders")}:    doubt,
+		{Removed: entry("Deny app Read Topic orders")}:  "",
+		{Added: entry("Allow app Read Topic orders")}:   "",
+		{Removed: entry(clusterAdmin)}:                  "",
+	} {
+		if got := verdicts(OutagesNotRead(change, "no permission.")); got != want {
+			t.Errorf("%+v: %q", change, got)
+		}
+	}
+}
+
+func TestAllowsOfAPrincipal(t *testing.T) {
+	const own, ofAll, other = "Allow app Write Topic a+", "Allow * All Topic *", "Allow other Write Topic b"
+	facts := clusterWith(terraform, own, ofAll, other, "Deny app Write Topic c", "Allow app Read Topic d", "Allow app All Group e")
+
+	for principal, want := range map[string][]ACL{"User:app": {entry(ofAll), entry(own)}, everyone: {entry(ofAll), entry(own), entry(other)}} {
+		if got := facts.Allows(principal, "Topic", "Write"); !slices.Equal(got, want) {
+			t.Errorf("%s: %v", principal, got)
+		}
+	}
+	if !entry(own).IsPattern() || !entry(ofAll).IsPattern() || entry(other).IsPattern() {
+		t.Error("Only a prefix and a star are patterns")
+	}
+}
+
+func TestProtectedPrincipalIsOnePrincipal(t *testing.T) {
+	for text, isValid := range map[string]bool{
+		"User:apply": true, "User:CN=a, O=b": true, "Group:ops": true,
+		"apply": false, ":apply": false, "User:": false, "user:apply": false, "User:*": false, "User:a, User:b": false, "User:a;User:b": false,
+	} {
+		if err := CheckProtected(text); (err == nil) != isValid {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
+
+func TestProtectedCredentialSaysWhatChanges(t *testing.T) {
+	for change, want := range map[CredentialChange]string{DeletesCredential: "lose its credential", OtherPassword: "get a new password"} {
+		if got := ProtectedCredential("apply", "SCRAM-SHA-512", change); !strings.Contains(got[0].Summary, want) {
+			t.Errorf("got %v, want %q", got, want)
+		}
 	}
 }

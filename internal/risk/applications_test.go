@@ -76,3 +76,10 @@ func TestQuotasBelowTheTraffic(t *testing.T) {
 		}
 	}
 }
+
+func TestMuchLowerQuotaShowsBothRates(t *testing.T) {
+	change := QuotaChange{Was: map[string]float64{consumerRate: 1 << 20}, Will: map[string]float64{consumerRate: 1 << 10}}
+	if got := change.TrafficFindings(Writers{}); len(got) != 1 || !strings.Contains(got[0].Detail, "1.0 MiB/s -> 1.0 KiB/s") {
+		t.Errorf("got %v", got)
+	}
+}

@@ -199,3 +199,16 @@ func TestSizesIncludeTieredStorage(t *testing.T) {
 		})
 	}
 }
+
+func TestSwitchesThatLoseNoRecords(t *testing.T) {
+	for configs, was := range map[string]Values{
+		uncleanElection + "=false":                          {uncleanElection: ""},
+		uncleanElection + "=TRUE":                           {uncleanElection: "true"},
+		deletesRemote + "=true":                             {remoteStorage: "true", deletesRemote: "false"},
+		remoteStorage + "=false " + deletesRemote + "=true": {remoteStorage: "false", deletesRemote: "false"},
+	} {
+		if change, _ := setting(was, configs); len(change.Effects(DataLoss)) > 0 {
+			t.Errorf("%s: %v", configs, change.Effects(DataLoss))
+		}
+	}
+}

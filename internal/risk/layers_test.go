@@ -200,3 +200,58 @@ func TestMinimumAndReplicasInEitherOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreadRecordsOfADefaultComeFirst(t *testing.T) {
+	ofTopics := []Finding{NotChecked(DataLoss, "a", "", ""), Harm(DataLoss, "b", "", ""), Harm(UnreadDataLoss, "c", "", "")}
+	if got := verdicts(DefaultFindings("the cluster default", Loss{}, ofTopics)); got != "unread_data_loss:c data_loss:b data_loss:a?" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestOnlyAKnownSizeChangesIndexes(t *testing.T) {
+	known, unknown := setAt(TopicLevel, segmentIndexBytes, "100"), setAt(TopicLevel, segmentIndexBytes, Unknown)
+	if !known.ChangesIndex() || unknown.ChangesIndex() || setAt(TopicLevel, retentionMs, "100").ChangesIndex() {
+		t.Error("ChangesIndex has the wrong result")
+	}
+}
+
+func TestEditsAreTheSameOnlyInAllParts(t *testing.T) {
+	edit := Edit{Level: BrokerLevel, Broker: 1, Set: Values{"a": "1"}, Reset: []string{"b"}}
+	for name, change := range map[string]func(*Edit){
+		"request": func(e *Edit) { e.Request = "again" },
+		"level":   func(e *Edit) { e.Level = DefaultLevel },
+		"broker":  func(e *Edit) { e.Broker = 2 },
+		"set":     func(e *Edit) { e.Set = nil },
+		"reset":   func(e *Edit) { e.Reset = nil },
+	} {
+		other := edit
+		if change(&other); edit.Same(other) != (name == "request") {
+			t.Errorf("With another %s, Same is %t", name, edit.Same(other))
+		}
+	}
+}
+
+func TestOutageOfTwoEditsNamesBoth(t *testing.T) {
+	const both = "by the planned changes of broker 1 and the cluster default"
+	lower := setAt(DefaultLevel, maxMessageBytes, "10")
+	c := Inheritance{Brokers: map[int32]Layers{1: {BrokerLevel: {maxMessageBytes: "1000000"}}}, Planned: lower}
+	if got := c.BrokerOutageTogether(1, Self{}, ""); len(got) > 0 {
+		t.Errorf("The broker keeps its own limit: %v", got)
+	}
+
+	c.Others = []Edit{resetAt(BrokerLevel, maxMessageBytes)}
+	if got := c.BrokerOutageTogether(1, Self{}, ""); verdicts(got) != "outage:broker/1" || !strings.Contains(got[0].Detail, both) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestOutageOfOneEditOfATopic(t *testing.T) {
+	for value, want := range map[string]string{"10": "outage:t", Unknown: "outage:t?"} {
+		c := Inheritance{Topic: "t", Brokers: map[int32]Layers{1: {StaticLevel: {maxMessageBytes: "1000000"}}}, Planned: setAt(TopicLevel, maxMessageBytes, value)}
+
+		got := c.Outage(Replication{})
+		if verdicts(got) != want || got[0].Quiet != (value == Unknown) || strings.Contains(got[0].Detail, "planned changes") {
+			t.Errorf("%s: %v", value, got)
+		}
+	}
+}

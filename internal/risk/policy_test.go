@@ -56,3 +56,18 @@ func TestInvalidDatedEntries(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesOfRisksAreChecked(t *testing.T) {
+	if CheckName("outage") != nil || CheckName("outages") == nil || CheckAccepted("outages:orders") == nil {
+		t.Error("Only the name of a risk is valid")
+	}
+}
+
+func TestLapsedEntriesAreNamed(t *testing.T) {
+	policy := Policy{Accept: []string{"outage:orders@2020-01-01", "outage:bills@2020-01-01", "outage:orders@1.1.2020"}}
+
+	got := policy.Lapsed(Finding{Risk: Outage, Object: "orders"})
+	if len(got) != 2 || !strings.Contains(got[0], "has expired") || !strings.Contains(got[1], "not YYYY-MM-DD") {
+		t.Errorf("got %q", got)
+	}
+}
