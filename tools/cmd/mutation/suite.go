@@ -85,7 +85,7 @@ func stagesOf(output string, fast time.Duration) []string {
 // command returns a run of the tests with the flip of a number, or with none for 0.
 func (s suite) command(ctx context.Context, number int, argument string) *exec.Cmd {
 	// macOS rejects the limit on memory.
-	script := fmt.Sprintf(`ulimit -d %d 2> /dev/null; ulimit -t %.0f; exec "$@"`, maxMemoryKiB, s.limits.processor.Seconds())
+	script := fmt.Sprintf("ulimit -d %d 2> /dev/null\nulimit -t %.0f\nexec \"$@\"", maxMemoryKiB, s.limits.processor.Seconds())
 	command := exec.CommandContext(ctx, "sh", "-c", script, "sh", s.binary, "-test.short", "-test.failfast", argument)
 	command.Dir = s.directory
 	command.Env = append(os.Environ(), fmt.Sprintf("%s=%d", flipVariable, number),
