@@ -15,7 +15,7 @@
 //	sequence.go   the order in which moves fit on the disks, for the preview and the executor
 //	health.go     whether a move costs a good copy or cannot complete, for the plan and the executor
 //	logdirs.go    the log directories of brokers, and the sizes of replicas
-//	diskspace.go  whether new replicas fit into the directories that Kafka will choose
+//	gate.go       whether new replicas fit into the directories that Kafka will choose; shortage.go says why not
 //	cancel.go     the only way to cancel a reassignment, without losing data
 //	elect.go      the only way to elect leaders
 //	progress.go   how far the copies are
