@@ -51,6 +51,8 @@ type Client struct {
 	recentDirs  recentLogDirs
 	standIns    standIns
 	remoteReads remoteReads
+	// reportedSpace has the IDs for HasReportedSpace.
+	reportedSpace sync.Map
 
 	prefetchedStates *batching.Prefetch[TopicState]
 	prefetchMu       sync.Mutex

@@ -29,13 +29,17 @@ type LogDir struct {
 	Sizes map[string]map[int32]int64
 	// Future has the replicas in Sizes that are still being copied from another directory of the broker.
 	Future map[string]map[int32]bool
-	// OtherReplicas is the number of replicas that RecentLogDirs has left out of Sizes.
+	// OtherReplicas and OtherBytes are those that RecentLogDirs has left out of Sizes.
 	OtherReplicas int
+	OtherBytes    int64
 }
 
-// Size returns the bytes of all replicas in Sizes.
+// ReportsSpace reports whether the directory is online and shows its free space.
+func (d LogDir) ReportsSpace() bool { return d.Err == nil && d.UsableBytes >= 0 }
+
+// Size returns the bytes of the replicas in the directory, if the request asked for all.
 func (d LogDir) Size() int64 {
-	total := int64(0)
+	total := d.OtherBytes
 	for _, partitions := range d.Sizes {
 		for _, size := range partitions {
 			total += size
@@ -167,7 +171,16 @@ func (c *Client) describeLogDirs(ctx context.Context, callers []logDirsRequest) 
 	if err == nil {
 		result = logDirs(id, response)
 	}
+	if slices.ContainsFunc(result.Dirs, LogDir.ReportsSpace) {
+		c.reportedSpace.Store(id, true)
+	}
 	return slices.Repeat([]BrokerLogDirs{result}, len(callers))
+}
+
+// HasReportedSpace reports whether a broker has ever told this client its free space.
+func (c *Client) HasReportedSpace(broker int32) bool {
+	_, has := c.reportedSpace.Load(broker)
+	return has
 }
 
 // logDirs converts a response. Before v3, an empty one means that a permission is missing.

@@ -131,6 +131,17 @@ func TestRecentLogDirsShareOneList(t *testing.T) {
 	if n := recorder.Count(opDescribeLogDirs.key); n > 20 {
 		t.Errorf("%d requests for 100 reads", n)
 	}
+
+	if !c.HasReportedSpace(leader) || c.HasReportedSpace(leader%3+1) {
+		t.Errorf("Only broker %d has reported its space", leader)
+	}
+	all := int64(0)
+	for _, dir := range c.RecentLogDirs(t.Context(), []int32{leader})[0].Dirs {
+		all += dir.Size()
+	}
+	if all < 1000 {
+		t.Errorf("The topics that are left out have %d bytes", all)
+	}
 }
 
 func TestTopicIsSettledAfterListsWithoutIt(t *testing.T) {

@@ -17,6 +17,8 @@ type TopicState struct {
 	TopicDescription
 	// Moving has the partitions that are being reassigned.
 	Moving map[int32]Reassignment
+	// AllMoving has the reassignments of all topics. States share it, so it must not be changed.
+	AllMoving map[string]map[int32]Reassignment
 	// MovesErr is why the reassignments are unknown: ErrNotAuthorized without DESCRIBE on Cluster,
 	// ErrUnsupported before Kafka 2.4.
 	MovesErr error
@@ -79,7 +81,7 @@ func (c *Client) DescribeTopicStates(ctx context.Context, names []string) []Topi
 	awaited := c.Awaited()
 	return convert(topics, func(d TopicDescription) TopicState {
 		settled := err == nil && c.moves.isSettled(d.Name, start)
-		return TopicState{TopicDescription: d, Moving: moving[d.Name], MovesErr: err, Awaited: awaited, Settled: settled}
+		return TopicState{TopicDescription: d, Moving: moving[d.Name], AllMoving: moving, MovesErr: err, Awaited: awaited, Settled: settled}
 	})
 }
 
