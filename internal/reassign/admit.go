@@ -14,7 +14,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
-// silentTimeout is how long a partition waits for a live broker to report its free space. Then it
+// silentTimeout is how long a partition waits for a live broker that has never reported its free space. Then it
 // starts without that check, because the provider may be unable to reach every broker.
 const silentTimeout = 15 * time.Second
 
@@ -27,11 +27,15 @@ type facts struct {
 	health kafkaapi.Health
 	// alive is nil if the cluster did not answer.
 	alive map[int32]bool
+	// lapsed are the brokers that have reported their free space before, and not now.
+	lapsed map[int32]bool
+	// listed are the reassignments of the poll before the reading.
+	listed Listed
 }
 
 // readFacts asks which brokers are alive, and some of them for their log directories, at the same time.
 // It asks for all replicas, because their number decides which directory gets a new one.
-func readFacts(ctx context.Context, kafka Kafka, brokers map[int32]bool, timeout time.Duration) facts {
+func (l *loop) readFacts(ctx context.Context, brokers map[int32]bool, timeout time.Duration) facts {
 	if len(brokers) == 0 {
 		return facts{}
 	}
@@ -40,17 +44,24 @@ func readFacts(ctx context.Context, kafka Kafka, brokers map[int32]bool, timeout
 
 	var registered []kafkaapi.Broker
 	var listing sync.WaitGroup
-	listing.Go(func() { registered = registeredBrokers(ctx, kafka) })
-	responses := kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), kafkaapi.EveryReplica())
+	listing.Go(func() { registered = registeredBrokers(ctx, l.kafka) })
+	responses := l.kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), kafkaapi.EveryReplica())
 	listing.Wait()
 
-	return facts{
+	f := facts{
 		LogDirs: LogDirsOf(responses),
 		at:      time.Now(),
 		asked:   brokers,
 		health:  kafkaapi.NewHealth(registered, responses),
 		alive:   aliveOf(registered),
+		lapsed:  map[int32]bool{},
+		listed:  l.listed,
 	}
+	for id := range brokers {
+		_, isRead := f.disks[id]
+		f.lapsed[id] = !isRead && l.kafka.HasReportedSpace(id)
+	}
+	return f
 }
 
 // covers reports whether all of the brokers were asked.
@@ -65,24 +76,20 @@ func (f facts) covers(brokers map[int32]bool) bool {
 
 // brokersToAsk returns the brokers whose log directories decide whether the candidates may start. A new
 // order of the same replicas needs none.
-func brokersToAsk(candidates, inProgress []*task) map[int32]bool {
-	brokers, destinations := map[int32]bool{}, map[int32]bool{}
+func (l *loop) brokersToAsk(candidates []*task) map[int32]bool {
+	brokers := map[int32]bool{}
 	for _, t := range candidates {
 		if sameSet(t.From, t.To) {
 			continue
 		}
-		for _, id := range t.seen.InSyncReplicas {
+		for _, id := range slices.Concat(t.seen.InSyncReplicas, t.needsSpaceOn()) {
 			brokers[id] = true
-		}
-		for _, id := range t.needsSpaceOn() {
-			brokers[id], destinations[id] = true, true
 		}
 	}
 
-	for _, t := range inProgress {
-		if t.seen.Leader >= 0 && slices.ContainsFunc(t.To, func(id int32) bool { return destinations[id] }) {
-			brokers[t.seen.Leader] = true
-		}
+	receiving := destinations(candidates)
+	for _, id := range Sources(l.running(receiving, nil), receiving) {
+		brokers[id] = true
 	}
 	return brokers
 }
@@ -99,49 +106,27 @@ func (t *task) needsSpaceOn() []int32 {
 type admission struct {
 	*loop
 	facts facts
-	// running are the tasks in progress. waiting are not submitted yet, and no other tool holds them up.
-	running, waiting []*task
-	space            *space
-	queues           queues
-	// unsized are the brokers that receive a replica of unknown size.
-	unsized map[int32]bool
+	// inFlight are the tasks in progress. waiting are not submitted yet, and no other tool holds them up.
+	inFlight, waiting []*task
+	gate              *gate
+	queues            queues
 }
 
-// newAdmission reserves the space that reassignments in progress still need. A replica that stays where it
-// is needs no more, however large it is.
-func (l *loop) newAdmission(f facts, inProgress []*task) *admission {
-	a := &admission{loop: l, facts: f, running: inProgress, space: f.newSpace(), unsized: map[int32]bool{}}
+func (l *loop) newAdmission(f facts) *admission {
+	a := &admission{loop: l, facts: f, inFlight: l.inProgress(), gate: l.newGate(f.LogDirs, f.listed)}
 	a.waiting = slices.DeleteFunc(l.tasksIn(waiting), l.isMovedElsewhere)
 	for _, t := range a.waiting {
 		t.measureSize(f.LogDirs)
-		if len(t.Adding()) == 0 {
-			a.reserve(t.transfer()) // it ends at once, and may change the directory of a copy in the same request
+		if len(t.Adding()) > 0 {
+			continue
 		}
-	}
-	for _, t := range inProgress {
-		t.measureSize(f.LogDirs)
-		a.reserve(t.transfer())
-		for _, id := range t.Adding() {
-			if f.silent[t.seen.Leader] != nil && f.sizeOf(t) < 0 && t.stalled == "" {
-				a.unsized[id] = true
-			}
+		for _, id := range t.Removing() {
+			a.gate.leave(t.on(id)) // it ends at once, and may change the directory of a copy in the same request
 		}
-	}
-	for _, t := range l.expected {
-		a.reserve(t)
 	}
 
-	a.queues = newQueues(a.space, a.waiting)
+	a.queues = newQueues(a.gate, a.waiting)
 	return a
-}
-
-func (a *admission) reserve(t Transfer) {
-	for _, id := range t.Adding() {
-		a.space.reserve(t.on(id), t.Size)
-	}
-	for _, id := range t.Removing() {
-		a.space.leave(t.on(id))
-	}
 }
 
 // admit returns the tasks that may start now. It rejects those that never may.
@@ -219,13 +204,32 @@ func (a *admission) obstacle(t *task) error {
 	}
 
 	for _, id := range t.needsSpaceOn() {
-		if _, known := a.facts.disks[id]; known && t.seen.Leader >= 0 && a.facts.sizeOf(t) < 0 {
-			return &ObstacleError{
-				Check:   CheckDiskSpace,
-				problem: fmt.Sprintf("no broker reports its size, so it may not fit on broker %d", id),
-				remedy:  fmt.Sprintf("Check broker %d", t.seen.Leader),
-			}
+		if reason := a.missingFact(t, id); reason != nil {
+			return reason
 		}
+	}
+	return nil
+}
+
+// missingFact returns an error if the gate cannot judge a copy to a broker that is known to report its free space.
+func (a *admission) missingFact(t *task, broker int32) error {
+	_, isRead := a.facts.disks[broker]
+
+	switch found := a.gate.shortage(broker, t.ceiling, max(t.size, 0)); {
+	case a.facts.lapsed[broker]:
+		return &ObstacleError{
+			Check:   CheckDiskSpace,
+			problem: fmt.Sprintf("broker %d has stopped reporting its free disk space, so the copy may not fit", broker),
+			remedy:  "Start the broker or check its connection",
+		}
+	case isRead && t.seen.Leader >= 0 && a.facts.sizeOf(t) < 0:
+		return &ObstacleError{
+			Check:   CheckDiskSpace,
+			problem: fmt.Sprintf("no broker reports its size, so it may not fit on broker %d", broker),
+			remedy:  fmt.Sprintf("Check broker %d", t.seen.Leader),
+		}
+	case found != nil && found.unsized != nil:
+		return noRoom(found, t.ceiling)
 	}
 	return nil
 }
@@ -233,7 +237,7 @@ func (a *admission) obstacle(t *task) error {
 // unanswered returns an error if a live broker has not said how much space is left for a task.
 func (a *admission) unanswered(t *task) error {
 	for _, id := range t.needsSpaceOn() {
-		if a.unsized[id] || a.facts.silent[id] != nil && (a.facts.alive == nil || a.facts.alive[id]) {
+		if a.facts.silent[id] != nil && (a.facts.alive == nil || a.facts.alive[id]) {
 			return errUnanswered
 		}
 	}

@@ -33,15 +33,19 @@ func (l *loop) cancel(ctx context.Context, tasks []*task) {
 			brokers[id] = true
 		}
 	}
-	health := readFacts(ctx, l.kafka, brokers, cancelTimeout/5).health
+	health := l.readFacts(ctx, brokers, cancelTimeout/5).health
 	l.readAgain(ctx, tasks)
 	for _, t := range tasks {
 		t.notCancelled = l.cannotCancel(t, health)
 	}
 
+	l.hasMoved.Store(true)
 	l.submitCancellations(ctx, cancellable(tasks))
 	l.restoreOrder(ctx, cancellable(tasks))
 	for _, t := range tasks {
+		if t.stage == restored {
+			l.noteDeparture(t.Adding(), time.Now())
+		}
 		if state := l.states[t.Topic]; readError(state) == nil {
 			t.job.seen = state
 		}
@@ -112,7 +116,7 @@ func (l *loop) readAgain(ctx context.Context, tasks []*task) {
 	for _, t := range tasks {
 		topics = append(topics, t.Topic)
 	}
-	maps.Copy(l.states, readStates(ctx, l.kafka, topics))
+	maps.Copy(l.states, l.readStates(ctx, topics))
 }
 
 // awaitAll polls until done is true for all tasks in enough polls in a row. If the context ends first,

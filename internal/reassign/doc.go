@@ -10,12 +10,14 @@
 //	submit.go     the steps of a submission: select, check, throttle, submit
 //	schedule.go   which reassignments may start now, by the limit of each broker
 //	admit.go      the last check before a submission: health and live brokers; obstacle.go has its error
-//	room.go       which copies wait for disk space, and when freed space has arrived
-//	preview.go    what moves cost and whether they fit, for the plans of all resources
-//	sequence.go   the order in which moves fit on the disks, for the preview and the executor
+//	gate.go       whether copies fit into the directories that Kafka will choose; shortage.go says why not
+//	running.go    the reassignments in progress of all tools, which the gate counts
+//	room.go       the executor's use of the gate: which copies wait, and for how long
+//	sequence.go   a replay of the gate: the order in which moves fit, for the preview and the executor
+//	preview.go    what the moves of one resource cost, and whether they fit
+//	together.go   whether the moves of all resources of a plan fit
 //	health.go     whether a move costs a good copy or cannot complete, for the plan and the executor
 //	logdirs.go    the log directories of brokers, and the sizes of replicas
-//	gate.go       whether new replicas fit into the directories that Kafka will choose; shortage.go says why not
 //	cancel.go     the only way to cancel a reassignment, without losing data
 //	elect.go      the only way to elect leaders
 //	progress.go   how far the copies are

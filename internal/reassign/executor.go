@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
@@ -24,6 +25,7 @@ type Kafka interface {
 	DescribeTopicStates(ctx context.Context, names []string) []kafkaapi.TopicState
 	RegisteredBrokers(ctx context.Context) (all []kafkaapi.Broker, complete bool, err error)
 	DescribeLogDirs(ctx context.Context, brokers []int32, of kafkaapi.TopicPartitions) []kafkaapi.BrokerLogDirs
+	HasReportedSpace(broker int32) bool
 	Reassign(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error
 }
 
@@ -86,6 +88,12 @@ type Job struct {
 	// Creates is true for a resource without state. If an earlier create was interrupted, it could note
 	// no rates, so the executor takes the throttle on the topic for that of the resource.
 	Creates bool
+	// OnlyKnownRates keeps the executor from taking other rates than the noted and the configured one for those of an
+	// interrupted apply. It is for topics that another tool has throttled.
+	OnlyKnownRates bool
+	// OnlyWaits is for the reassignments of other tools: the job changes nothing, and ends when they have ended or have
+	// another target.
+	OnlyWaits bool
 	// Optional are the partitions whose copies must stay below FillLimit.
 	Optional map[int32]bool
 	// AnyDisk submits moves even if a broker lacks the disk space.
@@ -119,8 +127,9 @@ type Outcome struct {
 	// Throttle has the rates to note for the next apply: reassignments in progress need them, or
 	// removing them failed. It is nil if there is no throttle any more.
 	Throttle throttle.Rates
-	// Warnings are each returned once in an apply.
-	Warnings []string
+	// Warnings are about the throttle. Like DiskWarnings, each is returned once in an apply.
+	Warnings     []string
+	DiskWarnings []DiskWarning
 	// TopicState is the topic as the executor saw it last. Its Name is empty if it never did.
 	TopicState kafkaapi.TopicState
 }
@@ -136,19 +145,20 @@ type Executor struct {
 	// newJobs are those that the loop has not seen yet. looping: it runs.
 	newJobs []*activeJob
 	looping bool
-	// others are the copies of other tools that Expect has named.
-	others []Transfer
-	// freed has the IDs of the brokers that moves have taken a replica off.
-	freed sync.Map
+	// hasMoved: the loop has submitted or cancelled a reassignment.
+	hasMoved atomic.Bool
 	// wake ends the pause between two rounds of the loop.
 	wake chan struct{}
 
 	// Only the loop uses these. detached are reassignments in progress whose jobs have returned.
-	// outages and deletions are older than the loop, and so are the brokers that were last seen alive.
-	detached  []*task
-	outages   outages
-	deletions map[int32]*deletions
-	alive     map[int32]bool
+	// outages are older than the loop, and so are the brokers that were last seen alive.
+	detached []*task
+	outages  outages
+	alive    map[int32]bool
+	// lastDeparture is when each broker last lost a replica through this apply.
+	lastDeparture map[int32]time.Time
+	// warnedOf are the brokers that Outcome.DiskWarnings have named.
+	warnedOf map[int32]bool
 }
 
 // New returns an executor. Settings that are zero get their defaults.
@@ -156,11 +166,12 @@ func New(kafka Kafka, settings Settings) *Executor {
 	settings.MaxMovesPerBroker = cmp.Or(settings.MaxMovesPerBroker, DefaultMaxMovesPerBroker)
 	settings.StallTimeout = cmp.Or(settings.StallTimeout, DefaultStallTimeout)
 	return &Executor{
-		kafka:     kafka,
-		settings:  settings,
-		throttler: throttle.New(kafka, settings.ThrottleBytesPerSecond),
-		wake:      make(chan struct{}, 1),
-		deletions: map[int32]*deletions{},
+		kafka:         kafka,
+		settings:      settings,
+		throttler:     throttle.New(kafka, settings.ThrottleBytesPerSecond),
+		wake:          make(chan struct{}, 1),
+		lastDeparture: map[int32]time.Time{},
+		warnedOf:      map[int32]bool{},
 	}
 }
 
@@ -204,13 +215,8 @@ func (s Started) Wait() (Outcome, error) {
 	return s.job.outcome, s.job.err
 }
 
-// Expect makes later jobs leave the disk space that reassignments of other tools still need. The executor
-// does not follow these, and leaves their throttle as it is.
-func (e *Executor) Expect(others []Transfer) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.others = others
-}
+// HasMoved reports whether the executor has submitted or cancelled a reassignment.
+func (e *Executor) HasMoved() bool { return e.hasMoved.Load() }
 
 func (e *Executor) wakeUp() {
 	select {

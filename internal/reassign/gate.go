@@ -32,13 +32,15 @@ func (v volume) below(ceiling Ceiling) int64 {
 	return v.free - v.total/100*(100-FillLimit)
 }
 
-// space is the account of the disk space that new replicas need.
+// gate decides whether copies may start. It is the provider's one answer to the question of disk space: the executor asks
+// it before each copy, and plans replay it. Its input is a reading of the log directories and the reassignments in
+// progress. It knows no time, and no owner of a reassignment.
 //
 // A broker puts a new replica into the online, uncordoned directory with the fewest partitions,
 // however full that is (LogManager.nextLogDirs). The provider controls neither the order of replicas
 // that start together nor the choice between equal directories. So each volume must have room for as
 // many of the largest replicas as it can get.
-type space struct {
+type gate struct {
 	dirs   LogDirs
 	claims map[int32]*claim
 }
@@ -46,8 +48,10 @@ type space struct {
 // claim has the changes that are still to come on the disk of a broker.
 type claim struct {
 	disk
-	// total are the bytes to copy.
-	total int64
+	// total are the bytes to copy, and running those of reassignments in progress.
+	total, running int64
+	// unsized is a reassignment in progress that copies an unknown number of bytes, or nil.
+	unsized *Transfer
 	// placed are the most bytes that each volume gets, and freed those that it loses. unplaced are the
 	// sizes of the replicas that placed does not include, ascending.
 	placed, freed, unplaced []int64
@@ -56,15 +60,32 @@ type claim struct {
 	replicas, leaving []int
 }
 
-// newSpace returns an account in which nothing is reserved. The responses must count all replicas.
-func (l LogDirs) newSpace() *space { return &space{dirs: l, claims: map[int32]*claim{}} }
+// newGate reserves the bytes that reassignments in progress still need. The space that they free counts when a reading
+// shows it. The reading must count all replicas.
+func newGate(dirs LogDirs, running []Transfer) *gate {
+	g := &gate{dirs: dirs, claims: map[int32]*claim{}}
+	for _, t := range running {
+		for _, id := range t.Removing() {
+			g.leave(t.on(id))
+		}
+		for _, id := range t.Adding() {
+			g.reserve(t.on(id), t.Size)
 
-func (s *space) claim(broker int32) *claim {
-	if c := s.claims[broker]; c != nil {
+			c := g.claim(id)
+			if c.running = c.total; t.Size < 0 && c.unsized == nil {
+				c.unsized = &t
+			}
+		}
+	}
+	return g
+}
+
+func (g *gate) claim(broker int32) *claim {
+	if c := g.claims[broker]; c != nil {
 		return c
 	}
 
-	d := s.dirs.disks[broker]
+	d := g.dirs.disks[broker]
 	c := &claim{
 		disk:    d,
 		placed:  make([]int64, len(d.volumes)),
@@ -74,14 +95,14 @@ func (s *space) claim(broker int32) *claim {
 	for _, dir := range d.dirs {
 		c.replicas = append(c.replicas, dir.replicas)
 	}
-	s.claims[broker] = c
+	g.claims[broker] = c
 	return c
 }
 
 // reserve adds a new replica that grows to size bytes. If its broker has begun to copy it, only the
 // rest counts.
-func (s *space) reserve(r kafkaapi.Replica, size int64) {
-	c, rest := s.claim(r.Broker), s.dirs.missing(r, size)
+func (g *gate) reserve(r kafkaapi.Replica, size int64) {
+	c, rest := g.claim(r.Broker), g.dirs.missing(r, size)
 	c.total += rest
 
 	switch i := c.dirOf(r); {
@@ -102,25 +123,34 @@ func withSize(ascending []int64, size int64) []int64 {
 
 // leave notes a replica that will be removed. That frees no space yet, but it can make Kafka choose
 // its directory.
-func (s *space) leave(r kafkaapi.Replica) {
-	if c := s.claim(r.Broker); c.dirOf(r) >= 0 {
+func (g *gate) leave(r kafkaapi.Replica) {
+	if c := g.claim(r.Broker); c.dirOf(r) >= 0 {
 		c.leaving[c.dirOf(r)]++
 	}
 }
 
-// free adds the space of a replica that has been deleted.
-func (s *space) free(r kafkaapi.Replica) {
-	if c := s.claim(r.Broker); c.dirOf(r) >= 0 {
-		c.freed[c.dirs[c.dirOf(r)].volume] += s.dirs.sizes[r]
+// leave notes a replica that will be removed from the directory with a path.
+func (c *claim) leave(path string) {
+	if i := slices.IndexFunc(c.dirs, func(dir logDir) bool { return dir.Path == path }); i >= 0 {
+		c.leaving[i]++
+	}
+}
+
+// end adds the space of the replicas that a move removes, as a reading will show it after the move. Only replays do that.
+func (g *gate) end(t Transfer) {
+	for _, id := range t.Removing() {
+		if c, r := g.claim(id), t.on(id); c.dirOf(r) >= 0 {
+			c.freed[c.dirs[c.dirOf(r)].volume] += g.dirs.sizes[r]
+		}
 	}
 }
 
 // settle notes that the reserved replicas of a broker are created before any further one. If they
 // leave no tie between directories open, no later replica can take their place. A volume then gets the
 // largest of each round of Kafka's choices, and not the largest of all.
-func (s *space) settle(broker int32) {
-	c := s.claim(broker)
-	if len(c.unplaced) == 0 || slices.Max(c.leaving) > 0 {
+func (g *gate) settle(broker int32) {
+	c := g.claim(broker)
+	if len(c.unplaced) == 0 || c.isClosed || slices.Max(c.leaving) > 0 {
 		return
 	}
 
@@ -135,7 +165,7 @@ func (s *space) settle(broker int32) {
 	}
 
 	for i := range c.volumes {
-		c.placed[i], _ = c.needed(i, c.unplaced)
+		c.placed[i] += c.inAnyOrder(i, c.unplaced)
 	}
 	c.replicas, c.unplaced = after, nil
 }
@@ -151,16 +181,30 @@ func (d disk) emptiest(replicas []int) int {
 	return best
 }
 
-// needed returns the most bytes that a volume gets with new replicas of these ascending sizes, and
-// whether it can get any of them.
-func (c *claim) needed(volume int, sizes []int64) (bytes int64, isChosen bool) {
-	count := c.mostReplicas(volume, len(sizes))
-	return c.placed[volume] + sum(sizes[len(sizes)-count:]), count > 0
+// inAnyOrder returns the most bytes that a volume gets of new replicas with these ascending sizes.
+func (c *claim) inAnyOrder(volume int, sizes []int64) int64 {
+	most := c.mostReplicas(volume, len(sizes))
+	return sum(sizes[len(sizes)-most[len(sizes)]:])
 }
 
-// mostReplicas returns how many of some new replicas a volume gets if its directories win every tie.
-func (c *claim) mostReplicas(volume, replicas int) (most int) {
-	var own, others []int
+// bySize is inAnyOrder for replicas that start in the order of their sizes. The large ones are then spread over Kafka's
+// rounds. The result also holds for each part of the replicas, so a further one never lowers it.
+func (c *claim) bySize(volume int, sizes []int64) (bytes int64) {
+	own, others := c.open(volume)
+	most, perRound := c.mostReplicas(volume, len(sizes)), len(own)+len(others)
+
+	for n, taken := 1, 0; taken < most[len(sizes)]; n++ {
+		rounds := (n+perRound-2)/perRound + 1 // that the n largest can touch
+		if taken < max(most[n], rounds*len(own)) {
+			bytes, taken = bytes+sizes[len(sizes)-n], taken+1
+		}
+	}
+	return bytes
+}
+
+// open returns the numbers of replicas in the uncordoned directories: the fewest possible on a volume, and the most
+// possible on the others.
+func (c *claim) open(volume int) (own, others []int) {
 	for i, dir := range c.dirs {
 		switch {
 		case dir.Cordoned:
@@ -170,14 +214,22 @@ func (c *claim) mostReplicas(volume, replicas int) (most int) {
 			others = append(others, c.replicas[i])
 		}
 	}
+	return own, others
+}
+
+// mostReplicas returns how many of 0, 1 and up to so many new replicas a volume gets if its directories win every tie.
+func (c *claim) mostReplicas(volume, replicas int) []int {
+	most := make([]int, replicas+1)
+	own, others := c.open(volume)
 	if len(own) == 0 {
-		return 0
+		return most
 	}
 
-	for range replicas {
+	for n := 1; n <= replicas; n++ {
+		most[n] = most[n-1]
 		if fewest := slices.Min(own); len(others) == 0 || fewest <= slices.Min(others) {
 			own[slices.Index(own, fewest)]++
-			most++
+			most[n]++
 		} else {
 			others[slices.Index(others, slices.Min(others))]++
 		}
@@ -187,17 +239,26 @@ func (c *claim) mostReplicas(volume, replicas int) (most int) {
 
 // shortage returns the volume of a broker that more replicas of these sizes may take above a ceiling,
 // together with the reserved ones. It returns nil if they fit or the free space is not known.
-func (s *space) shortage(broker int32, ceiling Ceiling, more ...int64) *Shortage {
+func (g *gate) shortage(broker int32, ceiling Ceiling, more ...int64) *Shortage {
+	return g.shortageIn((*claim).inAnyOrder, broker, ceiling, more)
+}
+
+// shortageBySize is shortage for replicas that start in the order of their sizes.
+func (g *gate) shortageBySize(broker int32, ceiling Ceiling, more []int64) *Shortage {
+	return g.shortageIn((*claim).bySize, broker, ceiling, more)
+}
+
+func (g *gate) shortageIn(order func(*claim, int, []int64) int64, broker int32, ceiling Ceiling, more []int64) *Shortage {
 	if ceiling == Unchecked || sum(more) == 0 {
 		return nil
 	}
 
-	c := s.claim(broker)
+	c := g.claim(broker)
 	total := c.total + sum(more)
 	var sizes []int64
 	for i, v := range c.volumes {
 		available := max(v.below(ceiling)+c.freed[i], 0)
-		if total <= available {
+		if total <= available && c.unsized == nil {
 			continue
 		}
 		if sizes == nil {
@@ -205,11 +266,30 @@ func (s *space) shortage(broker int32, ceiling Ceiling, more ...int64) *Shortage
 			slices.Sort(sizes)
 		}
 
-		if needed, isChosen := c.needed(i, sizes); isChosen && needed > available {
-			return &Shortage{Broker: broker, disk: c.disk, volume: v, total: total, needed: needed, freed: c.freed[i], missing: needed - available}
+		if gained := order(c, i, sizes); gained > 0 && (c.placed[i]+gained > available || c.unsized != nil) {
+			return &Shortage{
+				Broker: broker, disk: c.disk, volume: v,
+				total: total, running: c.running, needed: c.placed[i] + gained, freed: c.freed[i], unsized: c.unsized,
+			}
 		}
 	}
 	return nil
+}
+
+// room returns the bytes that the volumes of a broker can still take together below a ceiling. Kafka's choice of
+// directories may allow less.
+func (g *gate) room(broker int32, ceiling Ceiling) (bytes int64) {
+	c := g.claim(broker)
+	if c.unsized != nil {
+		return 0
+	}
+
+	for i, v := range c.volumes {
+		if v.isOpen {
+			bytes += max(v.below(ceiling)+c.freed[i]-c.placed[i], 0)
+		}
+	}
+	return max(bytes-sum(c.unplaced), 0)
 }
 
 func sum(sizes []int64) (total int64) {

@@ -54,7 +54,7 @@ func TestMissingDiskSpaceIsReported(t *testing.T) {
 		"more than the rest":    {dirs{begun}, []int64{80, 51}, "101 B are to be copied"},
 		"a copy on another one": {dirs{begun, dir("/b", 60, 0)}, []int64{130, 60}, ""},
 	} {
-		space := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: c.dirs}}).newSpace()
+		space := newGate(LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: c.dirs}}), nil)
 		last := len(c.sizes) - 1
 		for p, size := range c.sizes[:last] {
 			space.reserve(kafkaapi.Replica{Topic: "orders", Partition: int32(p), Broker: 1}, size)
@@ -68,7 +68,7 @@ func TestMissingDiskSpaceIsReported(t *testing.T) {
 
 func TestRemovedReplicaCanChangeTheDirectory(t *testing.T) {
 	full := kafkaapi.LogDir{Path: "/a", UsableBytes: 30, Sizes: map[string]map[int32]int64{"orders": {0: 1}}}
-	space := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{full, {UsableBytes: 900}}}}).newSpace()
+	space := newGate(LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{full, {UsableBytes: 900}}}}), nil)
 	if got := textOf(space.shortage(1, UpToFull, 57)); got != "" {
 		t.Errorf("Before the removal: %s", got)
 	}
@@ -76,5 +76,70 @@ func TestRemovedReplicaCanChangeTheDirectory(t *testing.T) {
 	space.leave(replicaOn(1))
 	if got := textOf(space.shortage(1, UpToFull, 57)); !strings.Contains(got, "left in /a") {
 		t.Errorf("During the removal: %q", got)
+	}
+}
+
+// Partition 0 of another topic goes from broker 1 to broker 2, which has 100 bytes left and 20 bytes of it.
+func TestGateCountsEveryListedReassignment(t *testing.T) {
+	listed := Listed{"other": {0: {Replicas: []int32{2, 1}, Adding: []int32{2}, Removing: []int32{1}}}}
+	with := func(size int64) kafkaapi.LogDir {
+		return kafkaapi.LogDir{Path: "/a", TotalBytes: 120, UsableBytes: 100, Sizes: map[string]map[int32]int64{"other": {0: size}}}
+	}
+	const unknown = `unknown. Partition 0 of topic "other" is being copied to it, and brokers [1] do not report its size`
+
+	for name, c := range map[string]struct {
+		source kafkaapi.BrokerLogDirs
+		size   int64
+		says   string
+	}{
+		"both fit":                {kafkaapi.BrokerLogDirs{Dirs: []kafkaapi.LogDir{with(80)}}, 40, ""},
+		"one byte too many":       {kafkaapi.BrokerLogDirs{Dirs: []kafkaapi.LogDir{with(80)}}, 41, "includes the 60 B that reassignments"},
+		"the source is silent":    {kafkaapi.BrokerLogDirs{Err: kafkaapi.ErrBrokerUnavailable}, 1, unknown},
+		"its disk has failed":     {kafkaapi.BrokerLogDirs{Dirs: []kafkaapi.LogDir{{Err: errors.New("offline")}}}, 1, unknown},
+		"an empty copy passes":    {kafkaapi.BrokerLogDirs{Err: kafkaapi.ErrBrokerUnavailable}, 0, ""},
+		"the move has just ended": {kafkaapi.BrokerLogDirs{Dirs: []kafkaapi.LogDir{{}}}, 100, ""},
+	} {
+		c.source.Broker = 1
+		dirs := LogDirsOf([]kafkaapi.BrokerLogDirs{c.source, {Broker: 2, Dirs: []kafkaapi.LogDir{with(20)}}})
+
+		got := textOf(newGate(dirs, dirs.Running(listed.Changing([]int32{2}))).shortage(2, UpToFull, c.size))
+		if (got == "") != (c.says == "") || !strings.Contains(got, c.says) {
+			t.Errorf("%s: %q, want %q", name, got, c.says)
+		}
+	}
+}
+
+func TestShortageNamesBytesOfNoReplica(t *testing.T) {
+	for replicaBytes, says := range map[int64]string{300: "600 B belong to no replica. That can be stray logs", 900: ""} {
+		dir := kafkaapi.LogDir{Path: "/a", TotalBytes: 1000, UsableBytes: 100, OtherBytes: replicaBytes}
+		g := newGate(LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{dir}}}), nil)
+
+		if got := textOf(g.shortage(1, UpToFull, 101)); strings.Contains(got, "no replica") != (says != "") || !strings.Contains(got, says) {
+			t.Errorf("With replicas of %d bytes: %q", replicaBytes, got)
+		}
+	}
+}
+
+// Two directories report 1000 bytes, of which 60 are in use.
+func TestWhichEqualDirectoriesMayBeSeparateDisks(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, second int64
+		isGuessed     bool
+	}{
+		"both are empty":            {0, 0, true},
+		"one has replicas":          {60, 0, false},
+		"the replicas explain 60":   {30, 30, false},
+		"each has nearly all of 60": {59, 59, true},
+		"unequal and compressed":    {80, 40, false},
+	} {
+		dirs := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{
+			{Path: "/a", TotalBytes: 1000, UsableBytes: 940, OtherBytes: c.first},
+			{Path: "/b", TotalBytes: 1000, UsableBytes: 940, OtherBytes: c.second},
+		}}})
+
+		isSplit := len(dirs.IfSeparate().disks[1].volumes) == 2
+		if dirs.IsGuessed(1) != c.isGuessed || isSplit != c.isGuessed || len(dirs.disks[1].volumes) != 1 {
+			t.Errorf("%s: guessed %t, split %t, with the volumes %v", name, dirs.IsGuessed(1), isSplit, dirs.disks[1].volumes)
+		}
 	}
 }

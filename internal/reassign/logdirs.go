@@ -3,11 +3,12 @@
 package reassign
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -21,6 +22,8 @@ type LogDirs struct {
 	offline map[int32]string
 	// silent has the error of each broker that did not answer.
 	silent map[int32]error
+	// responded has the brokers that have listed their replicas.
+	responded map[int32]bool
 }
 
 // disk has the online log directories of a broker, and their volumes.
@@ -30,6 +33,8 @@ type disk struct {
 	// largest and all are the free space of the volumes that take new replicas: of the emptiest, and
 	// of all of them together.
 	largest, all int64
+	// isClosed: all directories are cordoned.
+	isClosed bool
 }
 
 type logDir struct {
@@ -41,22 +46,34 @@ type logDir struct {
 
 type volume struct {
 	total, free int64
-	// open has the paths of its directories that are not cordoned.
-	open []string
+	dirs        []string
+	// isOpen: one of its directories is not cordoned.
+	isOpen bool
+	// mayBeSeveral: nothing shows that its directories share a disk, except that they report the same sizes.
+	mayBeSeveral bool
 }
 
-// LogDirsOf reads the answers of brokers to DescribeLogDirs. Brokers that did not answer, do not
-// report their free space (before Kafka 3.3) or have only cordoned directories have no entry in disks.
+func (v volume) paths() string { return display.OneLine(strings.Join(v.dirs, " and ")) }
+
+// percent returns how full the volume is with more bytes.
+func (v volume) percent(more int64) float64 {
+	return 100 * float64(v.total-v.free+more) / float64(max(v.total, 1))
+}
+
+// LogDirsOf reads the answers of brokers to DescribeLogDirs. Brokers that did not answer or do not
+// report their free space (before Kafka 3.3) have no entry in disks.
 func LogDirsOf(responses []kafkaapi.BrokerLogDirs) LogDirs {
 	l := LogDirs{
-		sizes:   kafkaapi.SizesOf(responses),
-		disks:   map[int32]disk{},
-		offline: map[int32]string{},
-		silent:  map[int32]error{},
+		sizes:     kafkaapi.SizesOf(responses),
+		disks:     map[int32]disk{},
+		offline:   map[int32]string{},
+		silent:    map[int32]error{},
+		responded: map[int32]bool{},
 	}
 
 	for _, response := range responses {
 		id := response.Broker
+		l.responded[id] = response.Err == nil
 		if errors.Is(response.Err, kafkaapi.ErrBrokerUnavailable) || errors.Is(response.Err, context.DeadlineExceeded) {
 			l.silent[id] = response.Err
 		}
@@ -65,48 +82,96 @@ func LogDirsOf(responses []kafkaapi.BrokerLogDirs) LogDirs {
 				l.offline[id] = fmt.Sprintf("the log directory %s of broker %d is offline: %v", display.Name(dir.Path), id, dir.Err)
 			}
 		}
-		if d, takesReplicas := diskOf(response.Dirs); takesReplicas {
+		if d := diskOf(response.Dirs); len(d.volumes) > 0 {
 			l.disks[id] = d
 		}
 	}
 	return l
 }
 
-func diskOf(dirs []kafkaapi.LogDir) (d disk, takesReplicas bool) {
-	for _, dir := range dirs {
-		if dir.Err != nil || dir.UsableBytes < 0 {
-			continue
+func diskOf(reported []kafkaapi.LogDir) disk {
+	var dirs []logDir
+	for _, dir := range reported {
+		if dir.ReportsSpace() {
+			dirs = append(dirs, logDir{LogDir: dir, replicas: dir.Replicas()})
 		}
+	}
 
-		i := slices.IndexFunc(d.volumes, func(v volume) bool { return v.holds(dir) })
+	d := newDisk(dirs, volume.holds)
+	for i := range d.volumes {
+		d.volumes[i].mayBeSeveral = d.mayBeSeveral(i)
+	}
+	return d
+}
+
+// newDisk puts each directory on the first volume that holds it, or on a new one.
+func newDisk(dirs []logDir, holds func(volume, logDir) bool) disk {
+	d := disk{dirs: slices.Clone(dirs), isClosed: true}
+	for n, dir := range dirs {
+		i := slices.IndexFunc(d.volumes, func(v volume) bool { return holds(v, dir) })
 		if i < 0 {
 			i, d.volumes = len(d.volumes), append(d.volumes, volume{total: dir.TotalBytes, free: dir.UsableBytes})
 		}
-		if !dir.Cordoned {
-			d.volumes[i].open = append(d.volumes[i].open, dir.Path)
-		}
-		d.dirs = append(d.dirs, logDir{LogDir: dir, volume: i, replicas: dir.Replicas()})
+
+		v := &d.volumes[i]
+		d.dirs[n].volume, v.dirs, v.isOpen = i, append(v.dirs, dir.Path), v.isOpen || !dir.Cordoned
 	}
 
-	var free []int64
 	for _, v := range d.volumes {
-		if len(v.open) > 0 {
-			free, d.all = append(free, v.free), d.all+v.free
+		if v.isOpen {
+			d.largest, d.all, d.isClosed = max(d.largest, v.free), d.all+v.free, false
 		}
 	}
-	if len(free) == 0 {
-		return d, false
-	}
-	d.largest = slices.Max(free)
-	return d, true
+	return d
 }
 
-// holds reports whether a directory seems to be on the volume. Kafka does not name volumes, so their
-// sizes decide. The free space may differ a little, because the broker writes while it reads the directories.
-func (v volume) holds(dir kafkaapi.LogDir) bool {
-	const tolerance = 100_000 // 10 MB of a terabyte
+// noise returns the bytes by which two readings of the volume can differ, because the broker writes while it reads its
+// directories. That is 10 MB of a terabyte.
+func (v volume) noise() int64 { return v.total / 100_000 }
+
+// holds reports whether a directory seems to be on the volume. Kafka does not name volumes, so their sizes decide.
+func (v volume) holds(dir logDir) bool {
 	difference := max(v.free-dir.UsableBytes, dir.UsableBytes-v.free)
-	return v.total >= 0 && v.total == dir.TotalBytes && difference <= v.total/tolerance
+	return v.total >= 0 && v.total == dir.TotalBytes && difference <= v.noise()
+}
+
+// mayBeSeveral reports whether the directories of a volume can be equal disks: they are empty, or their replicas
+// together have more bytes than the volume uses. Only a file system that compresses shows the latter for one disk.
+func (d disk) mayBeSeveral(volume int) bool {
+	v := d.volumes[volume]
+	if len(v.dirs) < 2 {
+		return false
+	}
+
+	var sizes []int64
+	for _, dir := range d.dirs {
+		if dir.volume == volume {
+			sizes = append(sizes, dir.Size())
+		}
+	}
+	areAlike := slices.Max(sizes)-slices.Min(sizes) <= v.noise()
+	return slices.Max(sizes) <= v.noise() || areAlike && sum(sizes) > v.total-v.free
+}
+
+// IsGuessed reports whether IfSeparate gives a broker more volumes.
+func (l LogDirs) IsGuessed(broker int32) bool {
+	return slices.ContainsFunc(l.disks[broker].volumes, func(v volume) bool { return v.mayBeSeveral })
+}
+
+// IfSeparate returns the reading as it is if directories that can be equal disks are that. It is a guess, so it is
+// only for plans. Before a copy, the gate takes such directories for one disk.
+func (l LogDirs) IfSeparate() LogDirs {
+	separate := l
+	separate.disks = maps.Clone(l.disks)
+
+	for id, d := range l.disks {
+		if l.IsGuessed(id) {
+			separate.disks[id] = newDisk(d.dirs, func(v volume, dir logDir) bool {
+				return v.holds(dir) && !d.volumes[dir.volume].mayBeSeveral
+			})
+		}
+	}
+	return separate
 }
 
 // dirOf returns the index of the directory that has a replica, or -1.
@@ -117,8 +182,8 @@ func (d disk) dirOf(r kafkaapi.Replica) int {
 	})
 }
 
-// unlisted returns the bytes in use that the sizes of the replicas do not explain.
-func (d disk) unlisted() (bytes int64) {
+// unexplained returns the bytes in use that the sizes of the replicas do not explain.
+func (d disk) unexplained() (bytes int64) {
 	for _, v := range d.volumes {
 		bytes += v.total - v.free
 	}
@@ -130,36 +195,10 @@ func (d disk) unlisted() (bytes int64) {
 
 // Capacity returns the bytes of the volumes that online directories are on, each counted once.
 func Capacity(dirs []kafkaapi.LogDir) (bytes int64) {
-	d, _ := diskOf(dirs)
-	for _, v := range d.volumes {
+	for _, v := range diskOf(dirs).volumes {
 		bytes += v.total
 	}
 	return bytes
-}
-
-// Room returns the bytes that the volumes of a broker can take together below a ceiling. They are
-// negative if all volumes are above it. Kafka's choice of directories may allow less, which only
-// NewPreview knows.
-func (l LogDirs) Room(broker int32, ceiling Ceiling) (bytes int64, isKnown bool) {
-	d, isKnown := l.disks[broker]
-	var below, above int64
-	for _, v := range d.volumes {
-		if len(v.open) > 0 {
-			below, above = below+max(v.below(ceiling), 0), above+min(v.below(ceiling), 0)
-		}
-	}
-	return cmp.Or(below, above), isKnown
-}
-
-// Fullest returns the paths of the directories on the fullest volume of a broker that takes new replicas.
-func (l LogDirs) Fullest(broker int32) (paths string) {
-	most := -1.0
-	for _, v := range l.disks[broker].volumes {
-		if len(v.open) > 0 && v.percent(0) > most {
-			paths, most = v.paths(), v.percent(0)
-		}
-	}
-	return paths
 }
 
 // missing returns the bytes that a new replica lacks of a size.

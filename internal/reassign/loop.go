@@ -50,8 +50,9 @@ type loop struct {
 	lastRead    time.Time
 	failedReads int
 	meter       meter
-	// expected are the copies of other tools. lacksTurns: the order of the waiting tasks is not final.
-	expected   []Transfer
+	// listed are all reassignments of the cluster, as of the last poll that has shown them.
+	listed Listed
+	// lacksTurns: the order of the waiting tasks is not final.
 	lacksTurns bool
 	// releasable: something has ended since unneeded throttles were last removed.
 	releasable bool
@@ -91,7 +92,6 @@ func (l *loop) acceptJobs() bool {
 	l.mu.Lock()
 	if len(l.newJobs) > 0 {
 		l.pause, l.lastRead, l.failedReads = firstPoll, time.Now(), 0
-		l.expected = l.others
 	}
 	l.jobs, l.newJobs = append(l.jobs, l.newJobs...), nil
 	return true
@@ -156,7 +156,7 @@ func (l *loop) read(round context.Context) time.Time {
 	for _, t := range l.detached {
 		names = append(names, t.Topic)
 	}
-	l.states = readStates(round, l.kafka, names)
+	l.states = l.readStates(round, names)
 	now := time.Now()
 	l.failedReads++
 	for _, state := range l.states {
@@ -167,12 +167,14 @@ func (l *loop) read(round context.Context) time.Time {
 	return now
 }
 
-// readStates describes topics and their reassignments, by name.
-func readStates(ctx context.Context, kafka Kafka, names []string) map[string]kafkaapi.TopicState {
+// readStates describes topics and their reassignments, by name. It notes those of the whole cluster.
+func (l *loop) readStates(ctx context.Context, names []string) map[string]kafkaapi.TopicState {
 	slices.Sort(names)
 	states := make(map[string]kafkaapi.TopicState, len(names))
-	for _, state := range kafka.DescribeTopicStates(ctx, slices.Compact(names)) {
-		states[state.Name] = state
+	for _, state := range l.kafka.DescribeTopicStates(ctx, slices.Compact(names)) {
+		if states[state.Name] = state; state.MovesErr == nil {
+			l.listed = state.AllMoving
+		}
 	}
 	return states
 }
@@ -233,7 +235,7 @@ func (l *loop) updateTasks(j *activeJob, now time.Time) (err error) {
 		over, diverged := t.update(j.seen, now)
 		err = cmp.Or(err, diverged)
 		if over && t.stage == finished {
-			l.noteEnd(t, now)
+			l.noteDeparture(t.Removing(), now)
 		}
 		if over {
 			l.releasable = true
@@ -267,7 +269,7 @@ func (l *loop) updateDetached(now time.Time) {
 
 		position := positionOf(state, t.Partition, t.To)
 		if position == arrived {
-			l.noteEnd(t, now)
+			l.noteDeparture(t.Removing(), now)
 		}
 		return position != moving
 	})
@@ -280,7 +282,7 @@ func (l *loop) prepare(round context.Context, ended map[*activeJob]error) (f fac
 	var first []*task
 	for _, j := range l.jobs {
 		deleted := errors.Is(l.states[j.Topic].Err, kafkaapi.ErrUnknownTopic) // brokers may still have its rates
-		if j.prepared || j.Until != nil || j.CancelNow || j.seen.Name == "" && !deleted {
+		if j.prepared || j.Until != nil || j.CancelNow || j.OnlyWaits || j.seen.Name == "" && !deleted {
 			continue
 		}
 
@@ -288,7 +290,7 @@ func (l *loop) prepare(round context.Context, ended map[*activeJob]error) (f fac
 		earlier = append(earlier, throttle.Earlier{
 			Topic:   j.Topic,
 			Noted:   j.Throttle,
-			Resumes: j.Creates || len(j.Moves) > 0,
+			Resumes: (j.Creates || len(j.Moves) > 0) && !j.OnlyKnownRates,
 			Moves:   movesOf(j.tasks),
 			Moving:  func(p int32) bool { _, moves := j.seen.Moving[p]; return moves },
 		})
@@ -301,17 +303,16 @@ func (l *loop) prepare(round context.Context, ended map[*activeJob]error) (f fac
 	}
 
 	// New moves change the order of all that wait.
-	brokers := brokersToAsk(first, l.inProgress())
+	brokers := l.brokersToAsk(first)
 	if len(brokers) > 0 {
-		brokers, l.lacksTurns = brokersToAsk(l.tasksIn(waiting), l.inProgress()), true
+		brokers, l.lacksTurns = l.brokersToAsk(l.tasksIn(waiting)), true
 	}
 	var reading sync.WaitGroup
-	reading.Go(func() { f = readFacts(round, l.kafka, brokers, readTimeout) })
+	reading.Go(func() { f = l.readFacts(round, brokers, readTimeout) })
 	l.warnings = append(l.warnings, l.throttler.TakeOver(round, earlier)...)
 	l.releasable = true
 	reading.Wait()
 
-	l.noteDisks(f)
 	for _, t := range slices.Concat(first, l.inProgress()) {
 		t.measureSize(f.LogDirs)
 	}
@@ -330,7 +331,7 @@ func (l *loop) end(ctx, round context.Context, ended map[*activeJob]error) bool 
 	for j, err := range ended {
 		early = early || err != nil
 		if err == nil && j.CancelNow || err != nil && j.OnInterruption == Cancel && !isGone(err) {
-			cancelled = append(cancelled, j.in(inFlight)...)
+			cancelled = append(cancelled, slices.DeleteFunc(j.in(inFlight), func(t *task) bool { return t.IsForeign })...)
 		}
 		if !isGone(err) {
 			left = append(left, j.tasks...)

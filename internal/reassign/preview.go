@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -24,9 +23,6 @@ type Preview struct {
 	BytesLeft int64
 	// Flows has the brokers that still have to receive or send a replica.
 	Flows map[int32]Flow
-	// Needs has the least disk space that the moves need on each broker that gets a replica: the bytes that it
-	// gains in the end, or its largest new replica.
-	Needs map[int32]int64
 	// FewerRacks is the number of partitions that end up on fewer racks than they are on now.
 	FewerRacks int
 
@@ -36,14 +32,22 @@ type Preview struct {
 	Full, Limited []*Shortage
 	// Overfills are the volumes that the other moves take above FillLimit, at most one for each broker.
 	Overfills []*Shortage
+	// Guesses are the volumes that the preview takes for several equal disks. As one disk, they would get above FillLimit.
+	Guesses []*Shortage
+
+	dirs               LogDirs
+	transfers, running []Transfer
+	// end is the gate after the moves that fit.
+	end *gate
 }
 
 // Flow has the bytes that a broker receives and sends.
 type Flow struct{ In, Out int64 }
 
-// NewPreview judges the moves of existing partitions. dirs must count all replicas of the brokers that get one.
-func NewPreview(transfers []Transfer, dirs LogDirs, racks Racks) Preview {
-	p := Preview{Flows: map[int32]Flow{}}
+// NewPreview replays the gate for the moves of a resource. Those in progress are the ones that its apply waits for. running
+// has them too, and all others on the brokers that get a replica. dirs must count all replicas of these brokers.
+func NewPreview(transfers, running []Transfer, dirs LogDirs, racks Racks) Preview {
+	p := Preview{Flows: map[int32]Flow{}, dirs: dirs, transfers: transfers, running: running}
 	for _, t := range transfers {
 		p.addCopies(t, dirs)
 		if !t.InFlight && racks.Count(t.To) < racks.Count(t.From) {
@@ -51,8 +55,8 @@ func NewPreview(transfers []Transfer, dirs LogDirs, racks Racks) Preview {
 		}
 	}
 
-	p.Needs = needsOf(transfers, dirs)
-	s := newSequence(transfers, dirs)
+	p.end = newGate(dirs.IfSeparate(), running)
+	s := newSequence(p.end, transfers)
 	for _, next := range s.stuck {
 		p.Stuck = append(p.Stuck, next.Transfer)
 	}
@@ -60,12 +64,56 @@ func NewPreview(transfers []Transfer, dirs LogDirs, racks Racks) Preview {
 	for _, id := range slices.Sorted(maps.Keys(s.overfills)) {
 		p.Overfills = append(p.Overfills, s.overfills[id])
 	}
+
+	if slices.ContainsFunc(p.Brokers(), dirs.IsGuessed) {
+		p.Guesses = guessesOf(newSequence(newGate(dirs, running), transfers))
+	}
 	return p
+}
+
+// guessesOf returns the shortages of a sequence on volumes that may be several disks, one for each broker.
+func guessesOf(s *sequence) (guesses []*Shortage) {
+	for _, found := range slices.Concat(s.shortages(UpToFull), s.shortages(UpToLimit), slices.Collect(maps.Values(s.overfills))) {
+		isNamed := slices.ContainsFunc(guesses, func(other *Shortage) bool { return other.Broker == found.Broker })
+		if found.volume.mayBeSeveral && found.unsized == nil && !isNamed {
+			guesses = append(guesses, found)
+		}
+	}
+
+	slices.SortFunc(guesses, func(a, b *Shortage) int { return cmp.Compare(a.Broker, b.Broker) })
+	return guesses
+}
+
+// Room returns the bytes that a broker can still take below a ceiling after the moves. Kafka's choice of directories may
+// allow less, which only a preview of the copies shows.
+func (p Preview) Room(broker int32, ceiling Ceiling) (bytes int64, isKnown bool) {
+	_, isKnown = p.dirs.disks[broker]
+	return p.end.room(broker, ceiling), isKnown
+}
+
+// Fill is how full a volume is, in percent: now, and at most after the moves.
+type Fill struct {
+	Dirs          string
+	Before, After float64
+}
+
+// Fills returns the volumes of a broker, the fullest after the moves first. It returns none if their sizes are unknown.
+func (p Preview) Fills(broker int32) (fills []Fill) {
+	c := p.end.claim(broker)
+	for i, v := range c.volumes {
+		if v.total > 0 {
+			after := v.percent(c.placed[i] + c.inAnyOrder(i, c.unplaced) - c.freed[i])
+			fills = append(fills, Fill{Dirs: v.paths(), Before: v.percent(0), After: max(after, 0)})
+		}
+	}
+
+	slices.SortStableFunc(fills, func(a, b Fill) int { return cmp.Compare(b.After, a.After) })
+	return fills
 }
 
 func (p *Preview) addCopies(t Transfer, dirs LogDirs) {
 	adding := t.Adding()
-	if t.MayNotEnd || len(adding) == 0 {
+	if len(adding) == 0 {
 		return
 	}
 	if !t.InFlight && t.Size < 0 {
@@ -87,33 +135,6 @@ func (p *Preview) addCopies(t Transfer, dirs LogDirs) {
 			p.Flows[t.Leader] = Flow{In: p.Flows[t.Leader].In, Out: p.Flows[t.Leader].Out + bytes}
 		}
 	}
-}
-
-func needsOf(transfers []Transfer, dirs LogDirs) map[int32]int64 {
-	gains, needs := map[int32]int64{}, map[int32]int64{}
-	for _, t := range transfers {
-		if t.MayNotEnd {
-			continue
-		}
-		for _, id := range t.Removing() {
-			gains[id] -= dirs.sizes[t.on(id)]
-		}
-		for _, id := range t.Adding() {
-			if bytes := dirs.missing(t.on(id), t.Size); bytes > 0 {
-				gains[id], needs[id] = gains[id]+bytes, max(needs[id], bytes)
-			}
-		}
-	}
-
-	for id := range needs {
-		needs[id] = max(needs[id], gains[id])
-	}
-	return needs
-}
-
-// FullSummary returns the summary of the error about a broker on which moves do not fit.
-func FullSummary(broker int32) string {
-	return fmt.Sprintf("Broker %d has too little disk space", broker)
 }
 
 // Racks has the rack of each broker that is known to have one.
@@ -173,10 +194,4 @@ func CopyTime(bytes, bytesPerSecond int64) time.Duration {
 	}
 	seconds := min(float64(bytes)/float64(bytesPerSecond), maxCopySeconds)
 	return max(time.Duration(seconds*float64(time.Second)).Round(time.Second), time.Second)
-}
-
-// OverfillText returns a sentence that says how full copies make a volume.
-func (s *Shortage) OverfillText() string {
-	return fmt.Sprintf("The copies can make %s of broker %d up to %.0f %% full, and Kafka takes a full directory offline.",
-		s.Dirs(), s.Broker, math.Ceil(s.Percent()))
 }

@@ -79,9 +79,12 @@ func TestWhetherMovesFit(t *testing.T) {
 		},
 		"an exchange that cannot begin": {withFree(99, 99, 0).moving(1, 2, UpToFull, 100).moving(2, 1, UpToFull, 100), 2, "broker 1 has 99 B"},
 		"a small volume":                {twoVolumes(199, 900).moving(1, 2, UpToFull, hundreds...), 2, "199 B of disk space left in /0"},
+		"equal empty disks":             {twoVolumes(400, 400).moving(1, 2, UpToFull, 300, 300), 0, "may be one disk. The plan takes them for separate"},
+		"one of them would do":          {twoVolumes(700, 700).moving(1, 2, UpToFull, 300, 300), 0, ""},
+		"one would be nearly full":      {twoVolumes(650, 650).moving(1, 2, UpToFull, 300, 300), 0, "would make one disk 95 % full"},
 		"volumes take turns":            {twoVolumes(410, 420).moving(1, 2, UpToLimit, 300, 10, 300, 10), 0, ""},
 	} {
-		p := NewPreview(c.transfers, c.logDirs(), nil)
+		p := NewPreview(c.transfers, nil, c.logDirs(), nil)
 
 		var said []string
 		for _, s := range p.Full {
@@ -93,6 +96,9 @@ func TestWhetherMovesFit(t *testing.T) {
 		for _, s := range p.Overfills {
 			said = append(said, s.OverfillText())
 		}
+		for _, s := range p.Guesses {
+			said = append(said, s.DoubtText())
+		}
 		if got := strings.Join(said, "; "); len(p.Stuck) != c.stuck || (got == "") != (c.says == "") || !strings.Contains(got, c.says) {
 			t.Errorf("%s: %d moves are stuck, and it says %q; want %d and %q", name, len(p.Stuck), got, c.stuck, c.says)
 		}
@@ -103,7 +109,7 @@ func TestWhetherMovesFit(t *testing.T) {
 func TestFullBrokerSendsFirst(t *testing.T) {
 	d := withFree(50, 110, 900).moving(3, 1, UpToFull, 10).moving(1, 2, UpToFull, 60)
 
-	if s := newSequence(d.transfers, d.logDirs()); len(s.steps) != 2 || s.steps[0].From[0] != 1 || s.overfills[1] != nil {
+	if s := newSequence(newGate(d.logDirs(), nil), d.transfers); len(s.steps) != 2 || s.steps[0].From[0] != 1 || s.overfills[1] != nil {
 		t.Errorf("The steps are %+v, and the overfills %v", s.steps, s.overfills)
 	}
 }
@@ -112,11 +118,10 @@ func TestCopyOfAnotherToolTakesSpaceAndFreesNone(t *testing.T) {
 	d := withFree(0, 150, 0).moving(1, 2, UpToFull, 100).moving(3, 2, UpToFull, 100).moving(3, 1, UpToFull, 100)
 	d.transfers[0].InFlight = true
 
-	if p := NewPreview(d.transfers, d.logDirs(), nil); len(p.Stuck) != 1 || p.BytesLeft != 100 {
+	if p := NewPreview(d.transfers, d.transfers[:1], d.logDirs(), nil); len(p.Stuck) != 1 || p.BytesLeft != 100 {
 		t.Errorf("With an own copy: %+v", p)
 	}
-	d.transfers[0].MayNotEnd = true
-	if p := NewPreview(d.transfers, d.logDirs(), nil); len(p.Stuck) != 2 || p.BytesLeft != 0 {
+	if p := NewPreview(d.transfers[1:], d.transfers[:1], d.logDirs(), nil); len(p.Stuck) != 2 || p.BytesLeft != 0 {
 		t.Errorf("With a copy of another tool: %+v", p)
 	}
 }
@@ -130,7 +135,7 @@ func TestPreviewCountsBytesAndRacks(t *testing.T) {
 		{Move: Move{From: from, To: []int32{3, 4}}, Size: 10, Leader: 1},
 		{Move: Move{From: from, To: []int32{1, 4}}, Size: -1, Leader: 1},
 		{Move: Move{From: from, To: []int32{2, 1}}, Size: 100, Leader: 1},
-	}, LogDirs{}, racks)
+	}, nil, LogDirs{}, racks)
 
 	flows := map[int32]Flow{1: {Out: 20}, 2: {Out: 1}, 3: {In: 11}, 4: {In: 10}}
 	if p.Replicas != 4 || p.Bytes != 21 || p.UnknownSizes != 1 || !maps.Equal(p.Flows, flows) {
@@ -138,5 +143,22 @@ func TestPreviewCountsBytesAndRacks(t *testing.T) {
 	}
 	if got := p.RacksText(); !strings.Contains(got, "2 partitions on fewer racks") {
 		t.Errorf("It says %q", got)
+	}
+}
+
+func TestPreviewShowsEachDiskAfterTheMoves(t *testing.T) {
+	d := disks{free: map[int32][]int64{1: {50}, 2: {800, 500}}}.moving(1, 2, UpToFull, 200, 100)
+	p := NewPreview(d.transfers, nil, d.logDirs(), nil)
+
+	if got, want := p.Fills(1), []Fill{{"/0", 95, 65}}; !slices.Equal(got, want) {
+		t.Errorf("The source has %v, want %v", got, want)
+	}
+	if got, want := p.Fills(2), []Fill{{"/1", 50, 70}, {"/0", 20, 40}}; !slices.Equal(got, want) {
+		t.Errorf("The target has %v, want %v", got, want)
+	}
+	for ceiling, want := range map[Ceiling]int64{UpToLimit: 250, UpToFull: 350} {
+		if got, isKnown := p.Room(1, ceiling); got != want || !isKnown {
+			t.Errorf("The source has room for %d bytes, want %d", got, want)
+		}
 	}
 }

@@ -3,33 +3,82 @@
 package reassign
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
-// transfer returns a task for a sequence.
+// transfer returns a task for the gate.
 func (t *task) transfer() Transfer {
 	move := t.Move
 	move.InFlight = t.stage == inFlight
-	return Transfer{Move: move, Size: t.size, Leader: t.seen.Leader, Ceiling: t.ceiling, MayNotEnd: t.isStuck()}
+	return Transfer{Move: move, Size: t.size, Leader: t.seen.Leader, Ceiling: t.ceiling}
 }
 
-// isStuck reports whether a reassignment in progress has stalled, or has long waited for a broker.
-func (t *task) isStuck() bool { return t.stalled != "" || t.blocked }
+// isAwaited reports whether a reassignment in progress is one of this apply that is expected to end.
+func (t *task) isAwaited() bool { return t.stalled == "" && !t.IsForeign }
+
+// running returns the reassignments in progress that change some brokers. Those that were listed before a reading of the
+// log directories count too, because that reading may not show all their bytes.
+func (l *loop) running(brokers []int32, beforeReading Listed) []Move {
+	all := map[kafkaapi.Replica]Move{}
+	for _, m := range slices.Concat(beforeReading.Changing(brokers), l.listed.Changing(brokers), movesOf(l.inProgress())) {
+		if changesAny(m, brokers) {
+			all[partitionOf(m)] = m
+		}
+	}
+
+	return slices.SortedFunc(maps.Values(all), func(a, b Move) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+}
+
+func partitionOf(m Move) kafkaapi.Replica {
+	return kafkaapi.Replica{Topic: m.Topic, Partition: m.Partition}
+}
+
+// newGate returns the gate for the waiting tasks. A partition that has lost its leader does not grow, so the last size
+// that this apply has seen of it holds.
+func (l *loop) newGate(dirs LogDirs, beforeReading Listed) *gate {
+	sizes := map[kafkaapi.Replica]int64{}
+	for _, t := range l.inProgress() {
+		if t.measureSize(dirs); t.seen.Leader < 0 || dirs.sizeOf(t) >= 0 {
+			sizes[partitionOf(t.Move)] = t.size
+		}
+	}
+
+	running := dirs.Running(l.running(destinations(l.tasksIn(waiting)), beforeReading))
+	for i, t := range running {
+		if size, isKnown := sizes[partitionOf(t.Move)]; isKnown {
+			running[i].Size = max(t.Size, size)
+		}
+	}
+	return newGate(dirs, running)
+}
+
+// destinations returns the brokers on which tasks need space.
+func destinations(tasks []*task) (brokers []int32) {
+	for _, t := range tasks {
+		brokers = append(brokers, placement.Added(brokers, t.needsSpaceOn())...)
+	}
+	return brokers
+}
 
 // giveTurns orders the waiting tasks as the plan did. The facts must cover all their brokers.
-func (l *loop) giveTurns(f facts, waitingTasks, inProgress []*task) {
-	tasks := slices.Concat(waitingTasks, inProgress)
+func (l *loop) giveTurns(f facts, waitingTasks []*task) {
+	tasks := slices.Concat(waitingTasks, slices.DeleteFunc(l.inProgress(), func(t *task) bool { return !t.isAwaited() }))
 	transfers := make([]Transfer, 0, len(tasks))
 	for _, t := range tasks {
 		t.measureSize(f.LogDirs)
 		transfers = append(transfers, t.transfer())
 	}
 
-	s := newSequence(append(transfers, l.expected...), f.LogDirs)
+	s := newSequence(l.newGate(f.IfSeparate(), f.listed), transfers)
 	for turn, next := range slices.Concat(s.steps, s.stuck) {
 		tasks[next.index].turn = turn
 	}
@@ -41,7 +90,7 @@ func (l *loop) giveTurns(f facts, waitingTasks, inProgress []*task) {
 // each replica is then known before the next one starts.
 type queues map[int32][]*task
 
-func newQueues(s *space, waitingTasks []*task) queues {
+func newQueues(g *gate, waitingTasks []*task) queues {
 	q, sizes := queues{}, map[int32][]int64{}
 	for _, t := range waitingTasks {
 		for _, id := range t.needsSpaceOn() {
@@ -50,7 +99,7 @@ func newQueues(s *space, waitingTasks []*task) queues {
 	}
 
 	for id, tasks := range q {
-		if s.shortage(id, UpToLimit, sizes[id]...) == nil {
+		if g.shortage(id, UpToLimit, sizes[id]...) == nil {
 			delete(q, id)
 		} else {
 			slices.SortStableFunc(tasks, func(a, b *task) int { return a.turn - b.turn })
@@ -59,7 +108,7 @@ func newQueues(s *space, waitingTasks []*task) queues {
 	return q
 }
 
-// hasRoom decides whether the disks allow a task to start now. If they never will, it returns the reason.
+// hasRoom asks the gate whether a task may start now. If waiting will not help, it returns the reason.
 func (a *admission) hasRoom(t *task, now time.Time) (bool, error) {
 	if a.isMoving(t) {
 		return true, nil
@@ -72,111 +121,99 @@ func (a *admission) hasRoom(t *task, now time.Time) (bool, error) {
 		}
 
 		size := max(t.size, 0)
-		aboveLimit, tooLarge := a.space.shortage(id, UpToLimit, size), a.space.shortage(id, t.ceiling, size)
-		if aboveLimit != nil && a.mayGetRoom(t, now, aboveLimit, tooLarge) {
+		switch tooLarge := a.gate.shortage(id, t.ceiling, size); {
+		case a.gate.shortage(id, UpToLimit, size) == nil:
+		case a.sendsBefore(id, t), now.Sub(a.lastDeparture[id]) < a.patience(tooLarge == nil):
 			return false, nil
-		}
-		if tooLarge != nil && a.isBusy(id) {
-			return false, nil // the free space is only certain when its copies have ended
-		}
-		if tooLarge != nil {
+		case tooLarge != nil && a.isBusy(id):
+			return false, nil // the directories of its new replicas are only certain when these copies have ended
+		case tooLarge != nil:
 			reason = noRoom(tooLarge, t.ceiling)
 		}
 	}
 	return reason == nil, reason
 }
 
+// deletionTime is twice the time after which a broker deletes the files of a moved replica by default.
+const deletionTime = 2 * time.Minute
+
+// patience returns how long a copy waits for space after the last move off its broker. One that does not fit would
+// fail, so it waits for Settings.StallTimeout if that is longer.
+func (a *admission) patience(fits bool) time.Duration {
+	if fits {
+		return deletionTime
+	}
+	return max(a.settings.StallTimeout, deletionTime)
+}
+
+// noteDeparture notes that brokers have lost a replica through this apply.
+func (l *loop) noteDeparture(brokers []int32, now time.Time) {
+	for _, id := range brokers {
+		l.lastDeparture[id] = now
+	}
+}
+
 func noRoom(s *Shortage, ceiling Ceiling) error {
 	problem := s.String()
-	if ceiling == UpToLimit {
-		problem = fmt.Sprintf("the copy may take %s of broker %d above %d %%", s.Dirs(), s.Broker, FillLimit)
+	if ceiling == UpToLimit && s.unsized == nil {
+		problem = fmt.Sprintf("the copy may take %s of broker %d above %d %%", s.Dirs(), s.Broker, FillLimit) + s.disk.unexplainedText()
 	}
-	return &ObstacleError{Check: CheckDiskSpace, problem: problem, remedy: "Free disk space"}
+	return &ObstacleError{Check: CheckDiskSpace, problem: problem, remedy: s.Remedy()}
 }
 
-// isBusy reports whether a broker takes part in a reassignment that makes progress.
-func (a *admission) isBusy(broker int32) bool {
-	return slices.ContainsFunc(a.running, func(t *task) bool {
-		return !t.isStuck() && (slices.Contains(t.From, broker) || slices.Contains(t.To, broker))
-	})
-}
-
-// isPlacing reports whether a broker with several volumes has yet to show where it puts a new replica.
-func (a *admission) isPlacing(broker int32) bool {
-	return len(a.facts.disks[broker].volumes) > 1 && slices.ContainsFunc(a.running, func(t *task) bool {
-		_, isShown := a.facts.sizes[t.on(broker)]
-		return !isShown && !t.isStuck() && slices.Contains(t.Adding(), broker)
-	})
-}
-
-// mayGetRoom reports whether replicas that leave a broker before the turn of a task still take up space.
-// tooLarge is nil if the task could start now.
-func (a *admission) mayGetRoom(t *task, now time.Time, aboveLimit, tooLarge *Shortage) bool {
-	id := aboveLimit.Broker
+// sendsBefore reports whether a move of this apply off a broker is in progress, or has its turn before a task.
+func (a *admission) sendsBefore(broker int32, t *task) bool {
 	isAhead := func(other *task) bool {
-		isBefore := other.stage == inFlight && !other.isStuck() || other.stage == waiting && other.turn < t.turn
-		return isBefore && slices.Contains(other.From, id) && !slices.Contains(other.To, id)
+		isBefore := other.stage == inFlight && other.isAwaited() || other.stage == waiting && other.turn < t.turn
+		return isBefore && slices.Contains(other.From, broker) && !slices.Contains(other.To, broker)
 	}
-	if slices.ContainsFunc(a.running, isAhead) || slices.ContainsFunc(a.waiting, isAhead) {
-		return true
-	}
-
-	// Other files come and go too, so a small rest is only worth the wait if it decides something.
-	const noise = 200 // half a percent of the volume
-	pending := a.deletions[id].pending(a.facts.LogDirs, id, now.Add(-max(a.settings.StallTimeout, deletionTimeout)))
-	return pending > aboveLimit.volume.total/noise || pending >= aboveLimit.missing || tooLarge != nil && pending >= tooLarge.missing
+	return slices.ContainsFunc(a.inFlight, isAhead) || slices.ContainsFunc(a.waiting, isAhead)
 }
 
-// deletionTimeout is the least time for which a copy waits for deleted replicas, however short Settings.StallTimeout
-// is. It is twice the default delay of a broker.
-const deletionTimeout = 2 * time.Minute
-
-// deletions follows the space of the replicas that moves have taken off a broker. The broker stops listing
-// such a replica at once, and deletes its files after log.segment.delete.delay.ms, a minute by default.
-type deletions struct {
-	replicas []kafkaapi.Replica
-	bytes    int64
-	last     time.Time
-	// fewestUnlisted are the fewest bytes in use that no listed replica explained, in all readings.
-	fewestUnlisted int64
+// isBusy reports whether a broker gets a copy of this apply that makes progress.
+func (a *admission) isBusy(broker int32) bool {
+	return slices.ContainsFunc(a.inFlight, func(t *task) bool { return t.isCopyingTo(broker) })
 }
 
-// pending returns the bytes that are not free yet. It is 0 if the last replica left before a time.
-func (d *deletions) pending(dirs LogDirs, broker int32, since time.Time) int64 {
-	if d == nil || d.last.Before(since) {
-		return 0
-	}
-
-	bytes := dirs.disks[broker].unlisted() - d.fewestUnlisted
-	for _, r := range d.replicas {
-		bytes += dirs.sizes[r]
-	}
-	return min(bytes, d.bytes)
+// isPlacing reports whether a broker with several directories has yet to show where it puts a new replica.
+func (a *admission) isPlacing(broker int32) bool {
+	return len(a.facts.disks[broker].dirs) > 1 && slices.ContainsFunc(a.inFlight, func(t *task) bool {
+		_, isShown := a.facts.sizes[t.on(broker)]
+		return !isShown && t.isCopyingTo(broker)
+	})
 }
 
-// noteDisks takes the bytes in use from a reading that lists all replicas.
-func (l *loop) noteDisks(f facts) {
-	for id, d := range f.disks {
-		if known := l.deletions[id]; known != nil {
-			known.fewestUnlisted = min(known.fewestUnlisted, d.unlisted())
-		} else {
-			l.deletions[id] = &deletions{fewestUnlisted: d.unlisted()}
+func (t *task) isCopyingTo(broker int32) bool {
+	return t.isAwaited() && !t.blocked && slices.Contains(t.Adding(), broker)
+}
+
+// DiskWarning is about a copy that has started although it may fill a disk.
+type DiskWarning struct{ Summary, Detail string }
+
+// warnOfDisks warns of copies that start without a reading of their broker, or that pass FillLimit. It names a
+// broker once in an apply.
+func (l *loop) warnOfDisks(starting []*task, f facts) {
+	g := l.newGate(f.IfSeparate(), f.listed)
+	for _, t := range starting {
+		for _, id := range t.needsSpaceOn() {
+			if warning := g.warningFor(id, max(t.size, 0)); warning != nil && !l.warnedOf[id] {
+				l.warnedOf[id], t.job.diskWarnings = true, append(t.job.diskWarnings, *warning)
+			}
 		}
 	}
 }
 
-// noteEnd notes the replicas that a finished task has removed.
-func (l *loop) noteEnd(t *task, now time.Time) {
-	for _, id := range t.Removing() {
-		l.freed.Store(id, true)
-		if d := l.deletions[id]; d != nil {
-			d.replicas, d.bytes, d.last = append(d.replicas, t.on(id)), d.bytes+max(t.size, 0), now
+// warningFor returns the warning about a copy to a broker, or nil.
+func (g *gate) warningFor(broker int32, size int64) *DiskWarning {
+	if _, isRead := g.dirs.disks[broker]; !isRead {
+		return &DiskWarning{
+			Summary: fmt.Sprintf("Disk space of broker %d was not checked", broker),
+			Detail: fmt.Sprintf("Broker %d has not reported its free disk space, so the provider has started copies to it without "+
+				"knowing that they fit. Kafka reports it since version 3.3. Watch the disks of this broker.", broker),
 		}
 	}
-}
-
-// HasFreed reports whether a move of this executor has taken a replica off a broker.
-func (e *Executor) HasFreed(broker int32) bool {
-	_, has := e.freed.Load(broker)
-	return has
+	if over := g.shortage(broker, UpToLimit, size); over != nil {
+		return &DiskWarning{Summary: over.OverfillSummary(), Detail: over.OverfillText() + " Free disk space there."}
+	}
+	return nil
 }

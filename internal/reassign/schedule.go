@@ -22,7 +22,7 @@ type slots struct {
 
 // slotsOf counts reassignments in progress. One that has stalled, or has waited long for a broker, counts
 // as long as it may copy data. Otherwise it counts only for brokers that are down, so that the others do
-// not wait for them.
+// not wait for them. One of another tool does not count.
 func (l *loop) slotsOf(inProgress []*task) slots {
 	s := slots{
 		limit:       l.settings.MaxMovesPerBroker,
@@ -33,6 +33,10 @@ func (l *loop) slotsOf(inProgress []*task) slots {
 
 	m := l.meter.last
 	for _, t := range inProgress {
+		if t.IsForeign {
+			continue
+		}
+
 		counts := t.stalled == "" && !t.blocked || t.mayCopy(m, l.settings)
 		for id, n := range t.load() {
 			if _, down := m.down[id]; !counts && !down {

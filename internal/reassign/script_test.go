@@ -35,7 +35,10 @@ type scripted struct {
 
 	// topics is the largest number of topics in one read.
 	described, topics, asked int
-	submitted                []map[string]map[int32][]int32
+	// allMoving are the reassignments of the cluster. reported has the brokers that have shown their free space.
+	allMoving Listed
+	reported  sync.Map
+	submitted []map[string]map[int32][]int32
 }
 
 func (s *scripted) DescribeTopicStates(_ context.Context, names []string) []kafkaapi.TopicState {
@@ -50,6 +53,7 @@ func (s *scripted) DescribeTopicStates(_ context.Context, names []string) []kafk
 	var all []kafkaapi.TopicState
 	for _, name := range names {
 		state := s.at(name, s.described)
+		state.AllMoving = s.allMoving
 		if err != nil {
 			state.Moving, state.MovesErr = nil, err
 		}
@@ -83,9 +87,17 @@ func (s *scripted) DescribeLogDirs(ctx context.Context, brokers []int32, _ kafka
 		if s.dirs != nil {
 			answer = s.dirs(ctx, id)
 		}
+		if slices.ContainsFunc(answer.Dirs, kafkaapi.LogDir.ReportsSpace) {
+			s.reported.Store(id, true)
+		}
 		all = append(all, answer)
 	}
 	return all
+}
+
+func (s *scripted) HasReportedSpace(broker int32) bool {
+	_, has := s.reported.Load(broker)
+	return has
 }
 
 func (s *scripted) Reassign(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {

@@ -18,9 +18,6 @@ type Transfer struct {
 	// Leader is the broker that sends the copies, -1 if there is none.
 	Leader  int32
 	Ceiling Ceiling
-	// MayNotEnd is true for a move in progress on whose freed space nothing may rely, because it has
-	// stalled or belongs to another tool.
-	MayNotEnd bool
 }
 
 // on returns the partition's replica on a broker.
@@ -28,15 +25,15 @@ func (t Transfer) on(broker int32) kafkaapi.Replica {
 	return kafkaapi.Replica{Topic: t.Topic, Partition: t.Partition, Broker: broker}
 }
 
-// sequence is an order in which moves fit on the disks. It is the one answer to the question whether
-// they fit: a plan reports it, and the executor follows it on each broker that is short of space.
+// sequence is a replay of the gate. It is an order in which moves fit on the disks:
+// a plan reports it, and the executor follows it on each broker that is short of space.
 type sequence struct {
 	// steps have a place in the order, and stuck have none.
 	steps, stuck []*step
 	// overfills has the fullest moment of each broker with a volume that copies take above FillLimit.
 	overfills map[int32]*Shortage
 
-	space *space
+	gate *gate
 	// departures counts the replicas that stuck moves would take off each broker.
 	departures map[int32]int
 }
@@ -48,22 +45,21 @@ type step struct {
 	adding, removing []int32
 }
 
-// newSequence orders the transfers that are not in progress. A move counts as complete before the next
-// one begins. Copies that stay below FillLimit come first, because their moves free space elsewhere.
-func newSequence(transfers []Transfer, dirs LogDirs) *sequence {
-	s := &sequence{space: dirs.newSpace(), overfills: map[int32]*Shortage{}, departures: map[int32]int{}}
+// newSequence orders the transfers that are not in progress, and changes the gate as they do. A move counts as complete
+// before the next one begins. Those in progress are awaited, so their space becomes free. Copies that stay below
+// FillLimit come first, because their moves free space elsewhere.
+func newSequence(g *gate, transfers []Transfer) *sequence {
+	s := &sequence{gate: g, overfills: map[int32]*Shortage{}, departures: map[int32]int{}}
 	for i, t := range transfers {
-		next := &step{Transfer: t, index: i, adding: t.Adding(), removing: t.Removing()}
-		for _, id := range next.removing {
-			s.space.leave(t.on(id))
-		}
-
 		if t.InFlight {
-			s.complete(next)
+			g.end(t)
 			continue
 		}
+
+		next := &step{Transfer: t, index: i, adding: t.Adding(), removing: t.Removing()}
 		s.stuck = append(s.stuck, next)
 		for _, id := range next.removing {
+			g.leave(t.on(id))
 			s.departures[id]++
 		}
 	}
@@ -99,7 +95,7 @@ func (s *sequence) shortageOn(broker int32, next *step, ceiling Ceiling) *Shorta
 	if next.Ceiling == Unchecked {
 		return nil
 	}
-	return s.space.shortage(broker, ceiling, max(next.Size, 0))
+	return s.gate.shortage(broker, ceiling, max(next.Size, 0))
 }
 
 func (s *sequence) fits(next *step) bool { return s.shortage(next, next.Ceiling) == nil }
@@ -161,23 +157,12 @@ func (s *sequence) take(next *step) {
 		s.departures[id]--
 	}
 
-	s.complete(next)
 	for _, id := range next.adding {
-		s.space.settle(id)
+		s.gate.reserve(next.on(id), next.Size)
+		s.gate.settle(id)
 	}
+	s.gate.end(next.Transfer)
 	s.steps = append(s.steps, next)
-}
-
-// complete changes the account as the end of a move does.
-func (s *sequence) complete(next *step) {
-	for _, id := range next.adding {
-		s.space.reserve(next.on(id), next.Size)
-	}
-	for _, id := range next.removing {
-		if !next.MayNotEnd {
-			s.space.free(next.on(id))
-		}
-	}
 }
 
 // shortages returns why the stuck steps with a ceiling do not fit, for each broker that lacks the space.
@@ -196,7 +181,7 @@ func (s *sequence) shortages(ceiling Ceiling) []*Shortage {
 	var all []*Shortage
 	for _, id := range slices.Sorted(maps.Keys(sizes)) {
 		if isShort[id] {
-			all = append(all, s.space.shortage(id, ceiling, sizes[id]...))
+			all = append(all, s.gate.shortage(id, ceiling, sizes[id]...))
 		}
 	}
 	return all

@@ -12,6 +12,9 @@ import (
 
 // stallReason returns the most likely reason for a stall, and where to look.
 func stallReason(t *task, m measurement, s Settings) string {
+	if t.IsForeign {
+		s.ThrottleBytesPerSecond = 0 // it has the throttle of its own tool
+	}
 	if reason := diskProblem(t, m, s); reason != "" {
 		return reason
 	}
@@ -62,7 +65,7 @@ func diskProblem(t *task, m measurement, s Settings) string {
 			return reason
 		}
 
-		if known && w.last.known && w.missing > 0 && free < w.last.source-m.sizes[t.on(id)] {
+		if known && (!d.isClosed || shown) && w.last.known && w.missing > 0 && free < w.last.source-m.sizes[t.on(id)] {
 			return fmt.Sprintf("broker %d has only %s of disk space left%s, which is less than it still has to copy",
 				id, display.Bytes(free), where)
 		}

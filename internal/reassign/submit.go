@@ -22,12 +22,14 @@ func (l *loop) submit(round context.Context, f facts, polled time.Time) {
 	l.setThrottle(round, batch)
 	batch = slices.DeleteFunc(batch, func(t *task) bool { return t.stage != waiting || t.job.ctx.Err() != nil })
 	if len(batch) > 0 && time.Since(polled) > maxReadAge {
-		batch = l.checkAgain(round, batch, f)
+		batch, f = l.checkAgain(round, batch, f)
 	}
 	if len(batch) == 0 || round.Err() != nil {
 		return
 	}
 
+	l.warnOfDisks(batch, f)
+	l.hasMoved.Store(true)
 	rejected := reassign(round, l.kafka, batch, func(t *task) []int32 { return t.To })
 	now := time.Now()
 	for _, t := range batch {
@@ -46,8 +48,7 @@ func (l *loop) submit(round context.Context, f facts, polled time.Time) {
 
 // next returns the tasks to submit now, and the facts that allow it.
 func (l *loop) next(round context.Context, f facts) ([]*task, facts) {
-	inProgress := l.inProgress()
-	slots := l.slotsOf(inProgress)
+	slots := l.slotsOf(l.inProgress())
 	candidates := l.candidates(slots)
 	if len(candidates) == 0 {
 		return nil, f
@@ -57,16 +58,15 @@ func (l *loop) next(round context.Context, f facts) ([]*task, facts) {
 	if l.lacksTurns {
 		judged = l.tasksIn(waiting)
 	}
-	if brokers := brokersToAsk(judged, inProgress); !f.covers(brokers) {
-		f = readFacts(round, l.kafka, brokers, readTimeout)
+	if brokers := l.brokersToAsk(judged); !f.covers(brokers) {
+		f = l.readFacts(round, brokers, readTimeout)
 	}
 	l.noteAlive(f.alive)
-	l.noteDisks(f)
 	if l.lacksTurns {
-		l.giveTurns(f, judged, inProgress)
+		l.giveTurns(f, judged)
 	}
 
-	return slots.take(l.newAdmission(f, inProgress).admit(candidates, time.Now())), f
+	return slots.take(l.newAdmission(f).admit(candidates, time.Now())), f
 }
 
 // candidates returns the waiting tasks for which their brokers have room under the limit. It rejects those that
@@ -88,10 +88,9 @@ func (l *loop) candidates(s slots) (tasks []*task) {
 
 // checkAgain reads the cluster once more, and returns the tasks of a batch that may still start. It is for a
 // round in which a slow broker has delayed the submission. The poll comes last, because it is quick.
-func (l *loop) checkAgain(round context.Context, batch []*task, f facts) []*task {
-	inProgress := l.inProgress()
+func (l *loop) checkAgain(round context.Context, batch []*task, f facts) ([]*task, facts) {
 	if time.Since(f.at) > maxReadAge {
-		f = readFacts(round, l.kafka, brokersToAsk(batch, inProgress), readTimeout)
+		f = l.readFacts(round, l.brokersToAsk(batch), readTimeout)
 	}
 	l.readAgain(round, batch)
 
@@ -105,7 +104,7 @@ func (l *loop) checkAgain(round context.Context, batch []*task, f facts) []*task
 			unchanged = append(unchanged, t)
 		}
 	}
-	return l.newAdmission(f, inProgress).admit(unchanged, time.Now())
+	return l.newAdmission(f).admit(unchanged, time.Now()), f
 }
 
 // isUndisturbed reports whether the last poll shows that no other tool is moving the partition to other

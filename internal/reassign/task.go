@@ -31,7 +31,8 @@ type activeJob struct {
 	// seen is the topic as the last successful poll showed it.
 	seen kafkaapi.TopicState
 	// prepared: earlier throttles were taken over.
-	prepared bool
+	prepared     bool
+	diskWarnings []DiskWarning
 
 	outcome Outcome
 	err     error
@@ -41,7 +42,7 @@ type activeJob struct {
 func newActiveJob(ctx context.Context, job Job) *activeJob {
 	j := &activeJob{Job: job, ctx: ctx, done: make(chan struct{})}
 	for _, m := range job.Moves {
-		m.Topic = job.Topic
+		m.Topic, m.IsForeign = job.Topic, m.IsForeign || job.OnlyWaits
 		t := &task{Move: m, job: j, size: -1, seen: kafkaapi.PartitionDescription{Leader: -1}}
 		if m.InFlight {
 			t.stage = inFlight
@@ -72,6 +73,7 @@ func (j *activeJob) finished() bool {
 // close fills in the outcome and lets Run return.
 func (j *activeJob) close(held throttle.Rates, warnings []string, err error) {
 	o := Outcome{Rejected: RejectedError{}, Kept: map[int32]string{}, Throttle: held, Warnings: warnings, TopicState: j.seen}
+	o.DiskWarnings = j.diskWarnings
 	if !j.prepared {
 		o.Throttle = j.Throttle
 	}
@@ -165,6 +167,9 @@ func (t *task) update(state kafkaapi.TopicState, now time.Time) (over bool, err 
 		return false, nil
 	}
 	position := positionOf(state, t.Partition, t.To)
+	if t.job.OnlyWaits && position == diverged {
+		position = arrived // its owner may cancel or change it
+	}
 	if t.rejection != nil && position == diverged {
 		t.stage = rejected
 		if errors.Is(t.rejection, context.Canceled) {

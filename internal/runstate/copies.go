@@ -4,9 +4,7 @@ package runstate
 
 import (
 	"fmt"
-	"maps"
 	"slices"
-	"sync"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
@@ -14,58 +12,59 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 )
 
-// plannedCopies has the disk space that the resources of one plan need on each broker. The zero value is empty.
-type plannedCopies struct {
-	mu sync.Mutex
-	// bytes are by broker, and by the name of what moves.
-	bytes map[int32]map[string]int64
+// Copies are the moves of a resource.
+type Copies struct {
+	// Name is that of the topic, or the type of the balance. Subject names it in the summary of an error.
+	Name, Subject string
+	// Alternative is the resource's own remedy for a full disk, such as "choose another broker".
+	Alternative string
+	Preview     reassign.Preview
 }
 
-// add records a need, and returns the bytes and the names of all so far. The sum only grows, so the last resource
-// finds a shortage in every order.
-func (c *plannedCopies) add(broker int32, name string, bytes int64) (total int64, names []string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	if c.bytes == nil {
-		c.bytes = map[int32]map[string]int64{}
-	}
-	if c.bytes[broker] == nil {
-		c.bytes[broker] = map[string]int64{}
-	}
-	c.bytes[broker][name] = bytes
-
-	for _, bytes := range c.bytes[broker] {
-		total += bytes
-	}
-	return total, slices.Sorted(maps.Keys(c.bytes[broker]))
-}
-
-// AddCopies adds the moves of a resource to those of the other resources of the plan. It returns an error for each
-// broker on which they do not fit together, and a warning if they pass the limit. name is a topic or the balance.
+// CheckDisks returns an error for each broker on which the gate would hold back the copies of a resource. In a plan, it
+// also asks the gate about them together with those of the other resources.
 //
-// The space that one resource frees does not count for another, because Terraform may apply that one first.
-func (r *Run) AddCopies(name string, preview reassign.Preview, dirs reassign.LogDirs) (diags diag.Diagnostics) {
-	if r.Command.IsApplying() {
-		return nil // the disks show the copies of the resources before
+// After the first move of an apply, a reading lacks the space that is about to become free. Then only the executor asks
+// the gate, because it can wait.
+func (r *Run) CheckDisks(c Copies) diag.Diagnostics {
+	isApplying := r.Command.applying.Load()
+	if isApplying && r.Executor.HasMoved() {
+		return nil
+	}
+	if isApplying || len(c.Preview.Full) > 0 {
+		return c.errors(c.Preview.Full)
 	}
 
-	for _, id := range slices.Sorted(maps.Keys(preview.Needs)) {
-		free, isKnown := dirs.Room(id, reassign.UpToFull)
-		bytes, names := r.Plan().copies.add(id, name, preview.Needs[id])
-		if !isKnown || len(names) < 2 {
-			continue
+	together := r.Plan().copies.Add(c.Name, c.Preview)
+	diags := c.errors(together.Full)
+	for _, doubt := range slices.Concat(c.Preview.Guesses, together.Doubts) {
+		if r.Once(fmt.Sprint("copies may not fit on broker ", doubt.Broker)) {
+			diags.AddWarning(fmt.Sprintf("Copies may not fit on broker %d", doubt.Broker), doubt.DoubtText())
 		}
+	}
+	for _, overfill := range together.Overfills {
+		if r.Once(fmt.Sprint("copies fill broker ", overfill.Broker)) {
+			diags.AddWarning(overfill.OverfillSummary(),
+				fmt.Sprintf("%s They are those of %s. Free disk space, or choose another broker.",
+					overfill.OverfillText(), display.Names(overfill.Resources)))
+		}
+	}
+	return diags
+}
 
-		text := fmt.Sprintf("Broker %d has %s of disk space left, and this plan needs at least %s there, for %s. "+
-			"Kafka takes a full directory offline with all its replicas. Free disk space, or choose another broker.",
-			id, display.Bytes(free), display.Bytes(bytes), display.Names(names))
-		switch room, _ := dirs.Room(id, reassign.UpToLimit); {
-		case bytes > free:
-			diags.AddError(reassign.FullSummary(id), text+` To proceed anyway, add "disk_space" to skip_checks of the topics.`)
-		case bytes > room && r.Once(fmt.Sprint("copies fill broker ", id)):
-			diags.AddWarning(fmt.Sprintf("Copies make broker %d more than %d %% full", id, reassign.FillLimit), text)
-		}
+func (c Copies) errors(shortages []*reassign.Shortage) (diags diag.Diagnostics) {
+	for _, s := range shortages {
+		diags.AddError(fmt.Sprintf("Broker %d has too little disk space: %s", s.Broker, c.Subject), fmt.Sprintf(
+			"%s. Kafka takes a full directory offline with all its replicas. %s, or %s.",
+			display.Capitalize(s.String()), s.Remedy(), c.Alternative))
+	}
+	return diags
+}
+
+// DiskWarnings returns those of an outcome of the executor.
+func DiskWarnings(o reassign.Outcome) (diags diag.Diagnostics) {
+	for _, warning := range o.DiskWarnings {
+		diags.AddWarning(warning.Summary, warning.Detail)
 	}
 	return diags
 }

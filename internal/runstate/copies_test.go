@@ -42,7 +42,7 @@ func TestCopiesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 			run := &Run{}
 			var said diag.Diagnostics
 			for i, transfers := range c.resources {
-				said.Append(run.AddCopies(fmt.Sprint(i), reassign.NewPreview(transfers, dirs, nil), dirs)...)
+				said.Append(run.CheckDisks(Copies{Name: fmt.Sprint(i), Preview: reassign.NewPreview(transfers, nil, dirs, nil)})...)
 			}
 			if said.ErrorsCount() != c.errors || said.WarningsCount() != c.warnings {
 				t.Errorf("%s: %v", name, said)

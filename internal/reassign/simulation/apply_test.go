@@ -24,7 +24,12 @@ import (
 
 func TestExecutorKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, func(_ *testing.T, d dice) *cluster { return simulate(d) },
-		"submissions", "cancellations", "interrupts", "stalls", "rejections", "resumed moves", "drops", "copies above 90 %")
+		"submissions", "cancellations", "interrupts", "stalls", "rejections", "resumed moves", "drops", "copies above 90 %",
+		"copies beside those of others", "copies to a broker that never reported", "stray logs", "brokers with equal empty disks")
+}
+
+func TestPlanOfSeveralTopicsHasTheVerdictOfItsApply(t *testing.T) {
+	runSeeds(t, func(_ *testing.T, d dice) *cluster { return simulatePlan(d) }, "plans that fail for space", "plans that pass")
 }
 
 // runSeeds runs SIMULATION_RUNS seeds, beginning with SIMULATION_SEED. Among 100 or more, each of the expected
@@ -87,6 +92,11 @@ type apply struct {
 	ended          bool
 	// writes counts the changes that it has requested.
 	writes int
+	// unread are the brokers that got a copy although they have never reported their space to it.
+	unread []int32
+	// inTurn: Terraform applies one resource after the other. detached has the topics with wait_for_completion = false.
+	inTurn   bool
+	detached map[string]bool
 
 	// wanted has the replicas of the executor's jobs. It is nil for a balance, which has a review instead.
 	wanted map[*partition][]int32
@@ -104,7 +114,7 @@ type resource struct {
 	noted  throttle.Rates
 }
 
-// simulate runs the applies of a seed. All but the last are interrupted, and the configuration may change in between.
+// simulate runs the applies of a seed. All but the last are interrupted or do not wait, and the configuration may change in between.
 func simulate(d dice) *cluster {
 	kind := d.IntN(6)
 	calm, isCrowded := kind == 0, kind == 1
@@ -115,7 +125,52 @@ func simulate(d dice) *cluster {
 		c.addFaults(d, 10)
 	}
 
-	var resources []*resource
+	resources := c.newResources(d)
+	a := apply{settings: reassign.Settings{
+		ThrottleBytesPerSecond: oneOf[int64](d, 0, mib, mib),
+		MaxMovesPerBroker:      1 + d.IntN(3),
+		StallTimeout:           d.seconds(40, 120),
+	}}
+	// A resource takes a former rate that only another one has noted for an operator's, so the rate stays if they are apart.
+	areApart := d.oneIn(2)
+	for left := d.IntN(3); left >= 0; left-- {
+		a.onInterruption, a.interruptAfter, a.inTurn = oneOf(d, reassign.Continue, reassign.Cancel), 0, areApart && d.oneIn(2)
+		a.detached = map[string]bool{}
+		d.shuffle(resources)
+		if left == 0 {
+			c.checkEnd(resources, c.run(new(a), resources), calm)
+			break
+		}
+
+		if areApart && !d.oneIn(4) {
+			// Only one topic changes, and the next apply knows its copies from Kafka's list alone.
+			a.detached[resources[0].topic] = true
+			c.run(new(a), resources[:1])
+			time.Sleep(d.seconds(2, 20))
+
+			a.detached = map[string]bool{resources[len(resources)-1].topic: d.oneIn(2)}
+			c.run(new(a), resources[1:])
+		} else {
+			a.interruptAfter = d.seconds(0, 60) + time.Duration(1+d.IntN(999))*time.Millisecond
+			c.run(new(a), resources)
+		}
+		if !areApart {
+			a.settings.ThrottleBytesPerSecond *= oneOf[int64](d, 1, 2)
+		}
+
+		time.Sleep(d.seconds(2, 90))
+		switch r := oneOf(d, resources...); d.IntN(3) {
+		case 0:
+			r.wanted[d.IntN(len(r.wanted))] = d.list(c, 1+d.IntN(3))
+		case 1:
+			r.factor = 1 + d.IntN(2)
+		}
+	}
+	return c
+}
+
+// newResources declares other replicas for all topics.
+func (c *cluster) newResources(d dice) (resources []*resource) {
 	for _, topic := range slices.Sorted(maps.Keys(c.topics)) {
 		r := &resource{topic: topic, exists: d.oneIn(2)}
 		for range c.topics[topic] {
@@ -126,34 +181,11 @@ func simulate(d dice) *cluster {
 		}
 		resources = append(resources, r)
 	}
+	return resources
+}
 
-	a := apply{settings: reassign.Settings{
-		ThrottleBytesPerSecond: oneOf[int64](d, 0, mib, mib),
-		MaxMovesPerBroker:      1 + d.IntN(3),
-		StallTimeout:           d.seconds(40, 120),
-	}}
-	for left := d.IntN(3); left >= 0; left-- {
-		a.onInterruption, a.interruptAfter = oneOf(d, reassign.Continue, reassign.Cancel), 0
-		if left > 0 {
-			a.interruptAfter = d.seconds(0, 60) + time.Duration(1+d.IntN(999))*time.Millisecond
-		}
-
-		succeeded := c.run(new(a), resources)
-		if left == 0 {
-			c.checkEnd(resources, succeeded, calm)
-			break
-		}
-
-		time.Sleep(d.seconds(2, 90))
-		a.settings.ThrottleBytesPerSecond *= oneOf[int64](d, 1, 2)
-		switch r := oneOf(d, resources...); d.IntN(3) {
-		case 0:
-			r.wanted[d.IntN(len(r.wanted))] = d.list(c, 1+d.IntN(3))
-		case 1:
-			r.factor = 1 + d.IntN(2)
-		}
-	}
-	return c
+func (d dice) shuffle(resources []*resource) {
+	d.Shuffle(len(resources), func(i, j int) { resources[i], resources[j] = resources[j], resources[i] })
 }
 
 // run does for each resource what the package assignment does: it cancels reassignments of earlier applies that are no
@@ -180,23 +212,32 @@ func (c *cluster) run(a *apply, resources []*resource) (succeeded bool) {
 	}
 	all.Wait()
 
-	done := make([]bool, len(resources))
+	done, warnings := make([]bool, len(resources)), make([]string, len(resources))
 	for i, r := range resources {
+		if a.inTurn && ctx.Err() != nil {
+			break // Terraform starts no further resource
+		}
+
 		job, complete := c.job(r)
 		all.Go(func() {
 			outcome, err := executor.Run(ctx, job)
 			c.checkOutcome(job, outcome, err)
 
+			warnings[i] = fmt.Sprint(outcome.DiskWarnings)
 			done[i] = complete && err == nil && len(outcome.Rejected) == 0
 			if r.exists = r.exists || done[i]; r.exists {
 				r.noted = outcome.Throttle
 			}
 		})
+		if a.inTurn {
+			all.Wait()
+		}
 	}
 	all.Wait()
 
 	defer c.look()()
 	a.ended = true
+	c.checkUnreadAreNamed(fmt.Sprint(warnings))
 	return !slices.Contains(done, false)
 }
 
@@ -257,7 +298,7 @@ func (c *cluster) job(r *resource) (job reassign.Job, complete bool) {
 	defer c.look()()
 
 	job = reassign.Job{Topic: r.topic, OnInterruption: c.apply.onInterruption, Throttle: r.noted, Creates: !r.exists}
-	complete = true
+	job.Detach, complete = c.apply.detached[r.topic], true
 	for i, p := range c.topics[r.topic] {
 		switch isWanted := slices.Equal(p.target(), r.wanted[i]); {
 		case p.move != nil && isWanted:

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
@@ -92,14 +94,29 @@ func (c *cluster) beginBalance(a *apply) {
 	for _, p := range c.partitions {
 		a.sizes[p] = p.size
 
-		// Without state, a move that empties a listed broker looks exactly like one of an interrupted create.
-		if p.move != nil && !a.isInState && !c.isOptional(p) && !slices.Contains(a.keep, p.topic) {
-			p.move.foreign, p.move.rate = false, 0
+		if c.recognize(p, a.settings.ThrottleBytesPerSecond); p.move == nil {
+			continue
 		}
-		if p.move != nil && !p.move.foreign && !slices.Contains(a.keep, p.topic) {
-			p.move.known, a.resumes = a, true
+		if !p.move.foreign && !slices.Contains(a.keep, p.topic) {
+			p.move.known, p.move.isNoted = a, a.isInState
 		}
+		a.resumes = a.resumes || p.move.known == a || !c.isOptional(p)
 	}
+}
+
+// recognize decides whether a reassignment of an earlier balance still counts as its own. Private state must note it, or
+// it must have the configured rate.
+func (c *cluster) recognize(p *partition, configured int64) {
+	if p.move == nil || !p.move.byBalance || p.move.isNoted {
+		return
+	}
+
+	rate := strconv.FormatInt(configured, 10)
+	live := placement.Added(c.downBrokers(), p.replicas)
+	p.move.foreign = len(live) == 0 || slices.ContainsFunc(live, func(id int32) bool {
+		configs := c.configsOf(kafkaapi.BrokerEntity(id), time.Now())
+		return configs[leaderRate] != rate || configs[followerRate] != rate
+	})
 }
 
 // isOptional reports whether a reassignment in progress is one of a balance that empties no broker.
@@ -194,6 +211,17 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 
 	a, failure := c.apply, said.Errors().String()
 	a.ended = true
+	for _, p := range c.partitions {
+		if p.move != nil && p.move.known == a {
+			p.move.isNoted = a.isInState || len(said.Errors()) == 0
+		}
+		c.recognize(p, a.settings.ThrottleBytesPerSecond)
+	}
+
+	c.checkUnreadAreNamed(said.String())
+	if !c.hasFaults && len(said.Errors()) == 0 {
+		c.checkAwaited()
+	}
 	if a.interruptAfter > 0 && strings.Contains(failure, "interrupted") {
 		c.counts["interrupts"]++
 	}
@@ -205,6 +233,7 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 	case time.Since(a.began) >= applyTimeout:
 		c.violate("an apply ends", failure)
 	case a.isOverfilled:
+	case strings.Contains(failure, "space") && strings.Contains(a.shown.String(), "may be one disk") && c.sharesVolume():
 	case a.isUnchanged && strings.Contains(failure, "space"):
 		c.violate("a plan that passes does not fail for space", failure)
 	case a.isUnchanged && len(a.unwell) == 0 && len(said.Errors()) > 0:
@@ -223,6 +252,22 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 		c.checkDemoted()
 	}
 }
+
+// sharesVolume reports whether a broker has several directories on one volume.
+func (c *cluster) sharesVolume() bool {
+	return slices.ContainsFunc(c.brokers, func(b *broker) bool { return len(b.volumes()) < len(b.dirs) })
+}
+
+// checkAwaited fails if an apply has ended while a reassignment of any tool is still copying off a broker to empty.
+func (c *cluster) checkAwaited() {
+	for _, p := range c.partitions {
+		if p.move != nil && !c.isOptional(p) && p.move.idle.Before(c.now) && !slices.ContainsFunc(p.replicas, c.isDown) {
+			c.violate("an apply waits for the moves off a broker to empty", p.String())
+		}
+	}
+}
+
+func (c *cluster) isDown(id int32) bool { return c.brokers[id].down }
 
 var shownCopies = regexp.MustCompile(`Apply copies (\d+(\.\d)?) (\w+)`)
 

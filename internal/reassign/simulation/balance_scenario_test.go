@@ -34,6 +34,9 @@ func newUnevenCluster(d dice) *cluster {
 	for range d.IntN(3) {
 		c.addBroker(d)
 	}
+	if like := oneOf(d, c.brokers...); d.oneIn(5) {
+		c.addEqualDisks(d, like.dirs[0].volume.total/2).rack = like.rack
+	}
 
 	if d.oneIn(4) {
 		for _, p := range c.partitions {
@@ -162,8 +165,7 @@ func (c *cluster) moveWithThrottle(d dice) {
 	}
 
 	m := &move{began: time.Now(), foreign: true, rate: p.size / 400}
-	c.beginMove(p, append(slices.Clone(p.replicas[1:]), others[0]), m)
-	p.changed, c.disturbed, c.meddled = c.now, c.now, true
+	c.beginForeignMove(p, append(slices.Clone(p.replicas[1:]), others[0]), m)
 	c.counts["throttles of another tool"]++
 
 	var leaders []string
@@ -184,6 +186,9 @@ func (c *cluster) endFaults() {
 	c.events = nil
 	for _, p := range c.partitions {
 		p.written = 0
+	}
+	for _, b := range c.brokers {
+		b.silent = slices.MinFunc([]time.Time{b.silent, c.now}, time.Time.Compare)
 	}
 }
 

@@ -184,8 +184,11 @@ func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.
 
 	if r.isSteady && len(said) == 0 {
 		time.Sleep(2 * time.Second)
+		stored := o.resource.Raw()
 		if next, _ := o.plan(); next.Action != acctest.NoOp {
 			o.fail("a warning names what is left", next.Diagnostics)
+		} else if o.resource.Raw() != stored {
+			o.fail("a refresh after an apply finds no drift", next.Diagnostics)
 		}
 	}
 	return said

@@ -38,8 +38,6 @@ type cluster struct {
 	// These are the times until which requests fail or are slow.
 	listFails, metadataFails, writesAreSlow, responsesAreLost time.Time
 
-	// disturbed is when directories last changed for a reason that the apply cannot foresee.
-	disturbed time.Time
 	// growth has, for each second so far, the sum of the bytes that the apply cannot foresee.
 	growth []int64
 	// meddled: another tool has moved a partition.
@@ -68,6 +66,11 @@ type broker struct {
 	returned time.Time
 	// silent is the time until which it does not describe its log directories.
 	silent time.Time
+	// reportedTo is the last apply that has read its space, and reported is when.
+	reportedTo *apply
+	reported   time.Time
+	// reshuffled is when its choice of directories last changed for a reason that no apply can foresee.
+	reshuffled time.Time
 }
 
 // replica is the log of a partition on a broker.
@@ -104,6 +107,8 @@ type move struct {
 	began time.Time
 	// foreign: another tool has started it. throttled: an apply with a throttle has.
 	foreign, throttled bool
+	// byBalance: a balance has started it. isNoted: the private state of the balance has it.
+	byBalance, isNoted bool
 	// rate is the throttle that another tool has set for it, or 0.
 	rate int64
 	// known is the last apply that has started it, or was told of it.
@@ -113,6 +118,9 @@ type move struct {
 	missing         int64
 	idle, notCloser time.Time
 }
+
+// wasListed reports whether an apply can know of the reassignment when it starts a copy.
+func (m *move) wasListed() bool { return !m.foreign || time.Since(m.began) > pollAge }
 
 // history has the values of something that brokers learn of late.
 type history[T any] struct {
@@ -226,7 +234,7 @@ func (c *cluster) fetch(p *partition, id int32) int64 {
 		return 0
 	}
 
-	if !slices.Contains(p.adding, id) || p.move.known != c.apply {
+	if !slices.Contains(p.adding, id) || !p.move.wasListed() {
 		c.growth[len(c.growth)-1] += bytes
 	}
 	if r.bytes == p.size {
@@ -255,9 +263,6 @@ func (c *cluster) settle(p *partition, now time.Time) {
 	}
 
 	if p.move != nil && c.canComplete(p) {
-		if p.move.known != c.apply {
-			c.disturbed = now
-		}
 		c.endMove(p, p.removing)
 	}
 
@@ -326,4 +331,13 @@ func (c *cluster) endMove(p *partition, gone []int32) {
 	}
 	p.replicas, p.inSync = placement.Added(gone, p.replicas), placement.Added(gone, p.inSync)
 	p.adding, p.removing, p.move = nil, nil, nil
+}
+
+// beginForeignMove accepts a reassignment of another tool.
+func (c *cluster) beginForeignMove(p *partition, to []int32, m *move) {
+	c.beginMove(p, to, m)
+	p.changed, c.meddled = c.now, true
+	for _, id := range slices.Concat(p.adding, p.removing) {
+		c.brokers[id].reshuffled = c.now
+	}
 }

@@ -5,6 +5,7 @@ package simulation
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
@@ -61,13 +62,21 @@ func (c *cluster) createLog(p *partition, id int32) {
 	p.logs[id] = &replica{dir: chosen}
 }
 
-// removeLog takes a replica out of its directory at once. Its bytes become free later.
+// removeLog takes a replica out of its directory at once. Its bytes become free later. A broker that is down keeps them
+// for good, as a stray log.
 func (c *cluster) removeLog(p *partition, id int32) {
-	if r := p.logs[id]; r != nil {
-		r.dir.replicas--
-		c.deletions = append(c.deletions, deletion{c.now.Add(c.deleteDelay), r.dir.volume, r.bytes, p.move.known})
-		delete(p.logs, id)
+	r := p.logs[id]
+	if r == nil {
+		return
 	}
+
+	r.dir.replicas--
+	delete(p.logs, id)
+	if c.brokers[id].down {
+		c.counts["stray logs"]++
+		return
+	}
+	c.deletions = append(c.deletions, deletion{c.now.Add(c.deleteDelay), r.dir.volume, r.bytes, p.move.known})
 }
 
 func (c *cluster) deleteLogs() {
@@ -77,64 +86,90 @@ func (c *cluster) deleteLogs() {
 	}
 }
 
-// checkSpace applies the rules about disks to the volumes that the new replicas of a partition have got.
+// checkSpace applies the rules about disks to the brokers that get the new replicas of a partition.
 func (c *cluster) checkSpace(begun *partition) {
-	if time.Since(c.disturbed) <= readAge {
-		return
+	for _, id := range begun.adding {
+		b := c.brokers[id]
+		switch isReshuffled := len(b.volumes()) > 1 && time.Since(b.reshuffled) <= readAge; {
+		case b.reportedTo != c.apply:
+			c.counts["copies to a broker that never reported"]++
+			c.apply.unread = append(c.apply.unread, id)
+		case time.Since(b.reported) > readAge:
+			c.violate("a copy needs a new reading", fmt.Sprintf("%s starts %s after the last one of broker %d",
+				begun, time.Since(b.reported), id))
+		case begun.logs[id] != nil && begun.size > 0 && !isReshuffled:
+			c.checkVolume(begun, id)
+		}
 	}
+}
+
+// checkVolume judges the volume that a new replica has got.
+func (c *cluster) checkVolume(begun *partition, id int32) {
 	last := len(c.growth) - 1
 	unforeseen := c.growth[last] - c.growth[max(last-int(readAge.Seconds()), 0)]
 
-	for _, id := range begun.adding {
-		if begun.logs[id] == nil || begun.size == 0 || c.brokers[id].wasSilent(readAge) {
-			continue
-		}
+	dir := begun.logs[id].dir
+	v, needed := dir.volume, c.arriving(begun, id)
+	violate := func(invariant string) {
+		c.violate(invariant, fmt.Sprintf("with %s, %d MiB go to %s of broker %d, which has used %d of %d MiB",
+			begun, needed/mib, dir.path, id, v.used()/mib, v.total/mib))
+	}
 
-		dir := begun.logs[id].dir
-		v := dir.volume
-		all, optional := c.arriving(begun, id)
-		violate := func(invariant string, needed int64) {
-			c.violate(invariant, fmt.Sprintf("with %s, %d MiB go to %s of broker %d, which has used %d of %d MiB",
-				begun, needed/mib, dir.path, id, v.used()/mib, v.total/mib))
-		}
+	if needed-unforeseen > max(v.free, 0) {
+		violate("no copy exceeds the free space")
+	}
 
-		if all-unforeseen > max(v.free, 0) {
-			violate("new replicas fit", all)
-		}
-		if c.isOptional(begun) && v.used()+optional-unforeseen > max(v.limit(), c.apply.formerFill[v]) {
-			violate("evening out stays below 90 %", optional)
-		}
-
-		if excess := v.used() + all - unforeseen - v.limit(); excess > 0 {
-			c.counts["copies above 90 %"]++
-			if c.roomToCome(id, v) >= excess+unforeseen {
-				violate("a full volume sends before it receives", all)
-			}
-		}
+	excess := v.used() + needed - unforeseen - v.limit()
+	if excess <= 0 || unforeseen >= begun.size {
+		return
+	}
+	c.counts["copies above 90 %"]++
+	if c.isOptional(begun) {
+		violate("evening out stays below 90 %")
+	}
+	if c.roomToCome(id, v) >= excess+unforeseen {
+		violate("a full volume sends before it receives")
 	}
 }
 
-// arriving returns the bytes that the apply has yet to copy to the volume of a new replica. optional are those that
-// only even out or repair racks.
-func (c *cluster) arriving(begun *partition, id int32) (all, optional int64) {
+// arriving returns the bytes that all reassignments have yet to copy to the volume of a new replica, whoever has started them.
+func (c *cluster) arriving(begun *partition, id int32) (bytes int64) {
 	for _, p := range c.partitions {
 		r := p.logs[id]
-		isArriving := slices.Contains(p.adding, id) && p.move.known == c.apply && c.isOnline(p, id)
-		if !isArriving || r.dir.volume != begun.logs[id].dir.volume || p != begun && !c.isMeasurable(p) {
+		if !slices.Contains(p.adding, id) || !p.move.wasListed() || r == nil || r.dir.failed || r.dir.volume != begun.logs[id].dir.volume {
 			continue
 		}
 
-		all += p.size - r.bytes
-		if c.isOptional(p) {
-			optional += p.size - r.bytes
+		if p.move.known != c.apply {
+			c.counts["copies beside those of others"]++
 		}
+		bytes += max(c.readableSize(p)-r.bytes, 0)
 	}
-	return all, optional
+	return bytes
 }
 
-// isMeasurable reports whether the leader of a partition reports its size.
-func (c *cluster) isMeasurable(p *partition) bool {
-	return p.leader >= 0 && c.isOnline(p, p.leader) && !c.brokers[p.leader].wasSilent(readAge)
+// readableSize returns the size of a partition. If only replicas that lag report theirs, it is the largest of these.
+func (c *cluster) readableSize(p *partition) int64 {
+	largest := int64(-1)
+	for _, id := range p.former() {
+		if b := c.brokers[id]; c.isOnline(p, id) && !b.wasSilent(readAge) && time.Since(b.returned) > readAge {
+			largest = max(largest, p.logs[id].bytes)
+		}
+	}
+
+	if largest < 0 && !slices.ContainsFunc(p.former(), func(id int32) bool { return p.logs[id] != nil && p.logs[id].bytes < p.size }) {
+		return p.size
+	}
+	return largest
+}
+
+// checkUnreadAreNamed fails if an apply has copied to a broker whose space it has never read, and does not say so.
+func (c *cluster) checkUnreadAreNamed(said string) {
+	for _, id := range c.apply.unread {
+		if !strings.Contains(said, fmt.Sprintf("Broker %d has not reported", id)) {
+			c.violate("a warning names a broker that never reported", fmt.Sprintf("broker %d is not in %q", id, said))
+		}
+	}
 }
 
 // roomToCome returns the bytes that moves of the apply are certain to free on a volume of a broker.

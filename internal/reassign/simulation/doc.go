@@ -16,6 +16,7 @@
 // The test of the executor gives it declared replicas:
 //
 //	apply_test.go  the applies of a seed
+//	plan_test.go   the plan of several topics for one tight broker, and its apply
 //
 // The test of the balance refreshes, plans and applies the resource through the plugin protocol:
 //

@@ -90,8 +90,7 @@ func (c *cluster) checkHealth(p *partition, to []int32) {
 		c.violate("no healthy replica is lost", text)
 	}
 
-	isDown := func(id int32) bool { return c.brokers[id].down }
-	if len(healthy) == 0 || slices.ContainsFunc(adding, isDown) || keptUnhealthy > 0 && c.awaitsAll(adding, removing) {
+	if len(healthy) == 0 || slices.ContainsFunc(adding, c.isDown) || keptUnhealthy > 0 && c.awaitsAll(adding, removing) {
 		c.violate("a move can complete", text)
 	}
 }
@@ -133,6 +132,10 @@ func (c *cluster) copiesAt(p *partition, id int32) int {
 
 // checkLimit fails if a new reassignment takes one of its brokers above the limit, unless it is alone there.
 func (c *cluster) checkLimit(begun *partition) {
+	if c.apply.detached[begun.topic] {
+		return
+	}
+
 	for _, id := range begun.replicas {
 		own, all := c.copiesAt(begun, id), 0
 		for _, p := range c.partitions {

@@ -71,7 +71,9 @@ func (c *cluster) DescribeTopicStates(ctx context.Context, names []string) (all 
 	defer c.look()()
 
 	for _, name := range names {
-		all = append(all, kafkaapi.TopicState{TopicDescription: c.describe(name), Moving: moving[name], MovesErr: err, Awaited: c.awaited})
+		all = append(all, kafkaapi.TopicState{
+			TopicDescription: c.describe(name), Moving: moving[name], AllMoving: moving, MovesErr: err, Awaited: c.awaited,
+		})
 	}
 	return all
 }
@@ -134,6 +136,7 @@ func (c *cluster) DescribeLogDirs(ctx context.Context, brokers []int32, of kafka
 		if b := c.brokers[id]; b.down || isNow(b.silent) {
 			response.Err, waits = kafkaapi.ErrBrokerUnavailable, waits || !b.down
 		} else {
+			b.reportedTo, b.reported = c.apply, time.Now()
 			for _, d := range b.dirs {
 				response.Dirs = append(response.Dirs, c.describeDir(id, d, of))
 			}
@@ -146,6 +149,11 @@ func (c *cluster) DescribeLogDirs(ctx context.Context, brokers []int32, of kafka
 		pause(ctx, 30*time.Second)
 	}
 	return all
+}
+
+func (c *cluster) HasReportedSpace(id int32) bool {
+	defer c.look()()
+	return c.apply != nil && c.brokers[id].reportedTo == c.apply
 }
 
 func (c *cluster) describeDir(id int32, d *directory, of kafkaapi.TopicPartitions) kafkaapi.LogDir {
@@ -180,7 +188,8 @@ func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]in
 		default:
 			c.checkHealth(p, to)
 			c.checkMoveOfBalance(p, to)
-			c.beginMove(p, to, &move{began: time.Now(), throttled: c.apply.settings.ThrottleBytesPerSecond > 0, known: c.apply})
+			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0
+			c.beginMove(p, to, &move{began: time.Now(), throttled: isThrottled, known: c.apply, byBalance: c.apply.review != nil})
 			begun = append(begun, p)
 		}
 

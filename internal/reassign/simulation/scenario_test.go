@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -75,7 +76,25 @@ func newCluster(d dice, calm bool) *cluster {
 			}
 		}
 	}
+	if isTight && d.oneIn(3) {
+		c.addEqualDisks(d, 100*mib+d.Int64N(400*mib))
+	}
 	return c
+}
+
+// addEqualDisks adds an empty broker whose directories all report the same sizes. They may be on one volume.
+func (c *cluster) addEqualDisks(d dice, total int64) *broker {
+	b, isShared := &broker{id: int32(len(c.brokers))}, d.oneIn(4)
+	for i := range 2 + d.IntN(3) {
+		b.dirs = append(b.dirs, &directory{path: fmt.Sprint("/data/", i), volume: newVolume(total)})
+		if isShared {
+			b.dirs[i].volume = b.dirs[0].volume
+		}
+	}
+
+	c.brokers = append(c.brokers, b)
+	c.counts["brokers with equal empty disks"]++
+	return b
 }
 
 // crowd fills the volumes of a broker to about 90 %.
@@ -119,7 +138,8 @@ func (c *cluster) addPartition(topic string, number int32, replicas []int32, siz
 // addFaults draws fewer than so many faults.
 func (c *cluster) addFaults(d dice, limit int) {
 	faults := []func(dice, time.Time){
-		c.stopBroker, c.failDirectory, c.holdReplica, c.writeBurst, c.failReads, c.silenceBroker, c.disturbWrites, c.meddle,
+		c.stopBroker, c.crashBroker, c.pauseBroker, c.silenceBroker, c.failDirectory, c.holdReplica, c.writeBurst, c.failReads,
+		c.disturbWrites, c.meddle, c.copyToTightDisk,
 	}
 	for range d.IntN(limit) {
 		c.hasFaults = true
@@ -130,14 +150,30 @@ func (c *cluster) addFaults(d dice, limit int) {
 
 func (c *cluster) at(when time.Time, do func()) { c.events = append(c.events, event{when, do}) }
 
-func (c *cluster) stopBroker(d dice, when time.Time) {
-	b := oneOf(d, c.brokers...)
+func (c *cluster) stopBroker(d dice, when time.Time) { c.stop(d, oneOf(d, c.brokers...), when) }
+
+func (c *cluster) stop(d dice, b *broker, when time.Time) {
 	c.at(when, func() { c.setDown(b, true) })
 	c.at(when.Add(oneOf(d, d.seconds(5, 50), d.seconds(50, 200), time.Hour)), func() { c.setDown(b, false) })
 }
 
+// crashBroker kills a broker. It counts as alive until its session with the controller has expired.
+func (c *cluster) crashBroker(d dice, when time.Time) {
+	b, fenced := oneOf(d, c.brokers...), when.Add(d.seconds(9, 30))
+	c.silence(b, when, fenced)
+	c.hold(b, when, fenced)
+	c.stop(d, b, fenced)
+}
+
+// pauseBroker freezes a broker, as a long garbage collection does.
+func (c *cluster) pauseBroker(d dice, when time.Time) {
+	b, until := oneOf(d, c.brokers...), when.Add(d.seconds(5, 40))
+	c.silence(b, when, until)
+	c.hold(b, when, until)
+}
+
 func (c *cluster) setDown(b *broker, down bool) {
-	b.down, b.returned, c.disturbed = down, c.now, c.now
+	b.down, b.returned = down, c.now
 	for _, p := range c.partitions {
 		p.changed = c.now
 	}
@@ -151,7 +187,7 @@ func (c *cluster) failDirectory(d dice, when time.Time) {
 
 	dir := oneOf(d, b.dirs[1:]...)
 	c.at(when, func() {
-		dir.failed, c.disturbed = true, c.now
+		dir.failed, b.reshuffled = true, c.now
 		for _, p := range c.partitions {
 			if r := p.logs[b.id]; r != nil && r.dir == dir {
 				r.unnoticed, p.changed = unnoticed && p.written == 0, c.now
@@ -162,10 +198,13 @@ func (c *cluster) failDirectory(d dice, when time.Time) {
 
 // holdReplica lets the replicas of a broker fall out of sync, for a moment or for long.
 func (c *cluster) holdReplica(d dice, when time.Time) {
-	id, until := oneOf(d, c.brokers...).id, when.Add(oneOf(d, d.seconds(2, 20), d.seconds(60, 400)))
-	c.at(when, func() {
+	c.hold(oneOf(d, c.brokers...), when, when.Add(oneOf(d, d.seconds(2, 20), d.seconds(60, 400))))
+}
+
+func (c *cluster) hold(b *broker, from, until time.Time) {
+	c.at(from, func() {
 		for _, p := range c.partitions {
-			if r := p.logs[id]; r != nil {
+			if r := p.logs[b.id]; r != nil {
 				r.stuck = until
 			}
 		}
@@ -187,9 +226,13 @@ func (c *cluster) failReads(d dice, when time.Time) {
 	c.at(when, func() { *which = until })
 }
 
+// silenceBroker makes a broker unreachable for the provider, for a moment or for longer than any stall_timeout.
 func (c *cluster) silenceBroker(d dice, when time.Time) {
-	b, until := oneOf(d, c.brokers...), when.Add(d.seconds(2, 60))
-	c.at(when, func() {
+	c.silence(oneOf(d, c.brokers...), when, when.Add(oneOf(d, d.seconds(2, 60), d.seconds(2, 60), 10*time.Minute)))
+}
+
+func (c *cluster) silence(b *broker, from, until time.Time) {
+	c.at(from, func() {
 		if until.After(b.silent) {
 			b.silent = until
 		}
@@ -207,8 +250,7 @@ func (c *cluster) meddle(d dice, when time.Time) {
 		to := d.list(c, 1+d.IntN(3))
 		c.at(when, func() {
 			if p.move == nil {
-				c.beginMove(p, to, &move{began: c.now, foreign: true})
-				p.changed, c.disturbed, c.meddled = c.now, c.now, true
+				c.beginForeignMove(p, to, &move{began: c.now, foreign: true})
 			}
 		})
 	}
@@ -216,4 +258,19 @@ func (c *cluster) meddle(d dice, when time.Time) {
 	if d.oneIn(2) {
 		c.failReads(d, when.Add(d.seconds(3, 20)))
 	}
+}
+
+// copyToTightDisk lets another tool add a replica on the broker with the least free space, if it fits there.
+func (c *cluster) copyToTightDisk(d dice, when time.Time) {
+	p := oneOf(d, c.partitions...)
+	c.at(when, func() {
+		b := slices.MinFunc(c.brokers, func(a, b *broker) int { return cmp.Compare(a.leastFree(), b.leastFree()) })
+		if p.move == nil && !slices.Contains(p.replicas, b.id) && p.size <= b.leastFree() {
+			c.beginForeignMove(p, append(slices.Clone(p.replicas), b.id), &move{began: c.now, foreign: true})
+		}
+	})
+}
+
+func (b *broker) leastFree() int64 {
+	return slices.MinFunc(b.volumes(), func(a, b *volume) int { return cmp.Compare(a.free, b.free) }).free
 }

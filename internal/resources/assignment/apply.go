@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // applying is one call of Apply. Its Private has the notes of an earlier apply. New facts replace
@@ -342,6 +343,7 @@ func (a *applying) execute(ctx context.Context, job reassign.Job) (reassign.Outc
 	job.Topic, job.TopicID, job.Throttle = a.Topic, a.now.ID, a.Private.Throttle
 	outcome, err := a.run.Executor.Run(ctx, job)
 	a.diags.Append(throttleWarnings(a.Topic, outcome.Warnings)...)
+	a.diags.Append(runstate.DiskWarnings(outcome)...)
 	a.Private.Throttle = outcome.Throttle
 	if next, readErr := newSnapshot(outcome.TopicState, a.now.brokers, a.now.registered); readErr == nil && next.Name != "" {
 		a.now = next

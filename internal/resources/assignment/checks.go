@@ -78,10 +78,7 @@ func (p *operation) compare(ctx context.Context, s snapshot, wanted, before plac
 		}
 	}
 
-	var dirs []kafkaapi.BrokerLogDirs
-	if brokers := s.alive(c.involved()); len(brokers) > 0 {
-		dirs = p.kafka.RecentLogDirs(ctx, brokers, s.Name)
-	}
+	dirs := p.readLogDirs(ctx, c)
 	c.logDirs, c.health = reassign.LogDirsOf(dirs), kafkaapi.NewHealth(s.brokers, dirs)
 	c.sizes, c.copied = c.logDirs.Sizes(s.Name, len(s.target)), kafkaapi.SizesOf(dirs)
 	c.preview = c.newPreview(p.skips(checkDiskSpace))
@@ -128,7 +125,7 @@ func (p *operation) findProblems(c comparison) {
 			fmt.Sprintf("Partition %d gets %s, but min.insync.replicas is %d. Before Kafka 3.7, producers with acks=all then fail. Since Kafka 3.7, they fail only while a new replica is copied. Lower min.insync.replicas first.",
 				partition, display.Count(len(c.wanted[partition]), "replica"), c.minInSync))
 	}
-	p.rejectFullDisks(c)
+	p.checkDisks(c)
 }
 
 func (p *operation) rejectInternal(s snapshot) {

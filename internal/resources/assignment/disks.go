@@ -3,13 +3,39 @@
 package assignment
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
+
+// running returns the reassignments in progress of all topics on the brokers of the change, except those that the apply cancels.
+func (c comparison) running() []reassign.Move {
+	cancelled := c.movedByEarlierApply(c.wanted, c.state)
+	return slices.DeleteFunc(reassign.Listed(c.AllMoving).Changing(c.involved()), func(m reassign.Move) bool {
+		return m.Topic == c.Name && slices.Contains(cancelled, m.Partition)
+	})
+}
+
+// readLogDirs reads the brokers of the change, and those that send copies to them.
+func (p *operation) readLogDirs(ctx context.Context, c comparison) []kafkaapi.BrokerLogDirs {
+	running, topics := c.running(), []string{c.Name}
+	for _, m := range running {
+		topics = append(topics, m.Topic)
+	}
+
+	brokers := c.alive(union(c.involved(), reassign.Sources(running, c.involved())))
+	if len(brokers) == 0 {
+		return nil
+	}
+	return p.kafka.RecentLogDirs(ctx, brokers, slices.Compact(topics)...)
+}
 
 // newPreview returns the cost of the moves that apply starts or waits for.
 func (c comparison) newPreview(isUnchecked bool) reassign.Preview {
@@ -28,7 +54,7 @@ func (c comparison) newPreview(isUnchecked bool) reassign.Preview {
 			transfers = append(transfers, reassign.Transfer{Move: move, Size: c.sizes[p], Leader: c.sender(move), Ceiling: ceiling})
 		}
 	}
-	return reassign.NewPreview(transfers, c.logDirs, reassign.RacksOf(c.brokers))
+	return reassign.NewPreview(transfers, c.logDirs.Running(c.running()), c.logDirs, reassign.RacksOf(c.brokers))
 }
 
 // sender returns the leader of a partition, or its preferred leader if it has none.
@@ -39,20 +65,24 @@ func (c comparison) sender(move reassign.Move) int32 {
 	return move.From[0]
 }
 
-// rejectFullDisks reports the moves that the executor would not submit for lack of space. After other moves of the
-// apply, only the executor knows which space is about to become free.
-func (p *operation) rejectFullDisks(c comparison) {
-	for _, shortage := range c.preview.Full {
-		if !p.run.Executor.HasFreed(shortage.Broker) {
-			p.reject(checkDiskSpace, placement.WholeTopic, reassign.FullSummary(shortage.Broker), display.Capitalize(shortage.String())+
-				". Kafka takes a full directory offline with all its replicas. Free disk space, or choose another broker.")
+// checkDisks reports the moves that the gate would hold back.
+func (p *operation) checkDisks(c comparison) {
+	if p.skips(checkDiskSpace) {
+		return
+	}
+
+	copies := runstate.Copies{Name: p.Topic, Subject: kafkaapi.Topic(p.Topic).String(), Alternative: "choose another broker", Preview: c.preview}
+	for _, found := range p.run.CheckDisks(copies) {
+		if p.declared.assignment != nil {
+			found = diag.WithPath(path.Root(attrAssignment), found)
 		}
+		p.diags.Append(found)
 	}
 }
 
-// checkFill warns of volumes that the copies take above the limit, and adds the copies to the others of the plan.
-func (p *operation) checkFill(c comparison) {
-	if p.skips(checkDiskSpace) || p.run.Command.IsApplying() {
+// warnOfOverfills warns of volumes that the copies take above the limit.
+func (p *operation) warnOfOverfills(c comparison) {
+	if p.run.Command.IsApplying() {
 		return
 	}
 
@@ -60,5 +90,4 @@ func (p *operation) checkFill(c comparison) {
 		p.diags.AddWarning(fmt.Sprintf("Topic %q almost fills a disk", p.Topic),
 			overfill.OverfillText()+" Free disk space, or choose another broker.")
 	}
-	p.diags.Append(p.run.AddCopies(p.Topic, c.preview, c.logDirs)...)
 }

@@ -24,7 +24,7 @@ type Kafka interface {
 	reassign.Kafka
 	PrefetchedTopicState(ctx context.Context, topic string) kafkaapi.TopicState
 	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
-	RecentLogDirs(ctx context.Context, brokers []int32, topic string) []kafkaapi.BrokerLogDirs
+	RecentLogDirs(ctx context.Context, brokers []int32, topics ...string) []kafkaapi.BrokerLogDirs
 	CachedBrokers(ctx context.Context) (all []kafkaapi.Broker, complete bool, err error)
 	MayAlterCluster(ctx context.Context) (bool, error)
 	Abilities() kafkaapi.Abilities

@@ -202,7 +202,7 @@ func (p *operation) check(ctx context.Context, s snapshot, wanted, before placem
 		return
 	}
 	p.checkRunningMoves(c)
-	p.checkFill(c)
+	p.warnOfOverfills(c)
 	p.claimGains(c.held, wanted)
 	p.warnOfMinInSync(ctx, c)
 	p.warnOfNewPartitions(ctx, c)

@@ -55,11 +55,11 @@ func remedy(err error) string {
 	return ""
 }
 
-// withSkipAdvice adds the name of its check to each obstacle.
+// withSkipAdvice adds the name of its check to each obstacle, unless skipping that could fill a disk.
 func withSkipAdvice(rejected reassign.RejectedError) reassign.RejectedError {
 	advised := maps.Clone(rejected)
 	for p, err := range rejected {
-		if obstacle, ok := errors.AsType[*reassign.ObstacleError](err); ok {
+		if obstacle, ok := errors.AsType[*reassign.ObstacleError](err); ok && obstacle.Check != reassign.CheckDiskSpace {
 			advised[p] = fmt.Errorf("%w, or add %s to skip_checks", err, obstacle.Check)
 		}
 	}

@@ -38,6 +38,10 @@ type applying struct {
 
 	// earlier has the rates and the reassignments that this or an earlier apply has left.
 	earlier
+	// hasSeenOthers: another tool has been moving a partition, so unknown rates may be its own.
+	hasSeenOthers bool
+	// reviewed is the finding of the last reading, if the apply has succeeded.
+	reviewed *reviewed
 	// copied are the bytes of the moves so far.
 	copied int64
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
@@ -84,7 +88,15 @@ func (a *applying) balance(ctx context.Context) {
 	// After a failed move, the other partitions still get their leaders.
 	if a.elect(ctx, w.elections()); !a.diags.HasError() {
 		a.warnOfRest(w)
+		a.reviewed = newReviewed(w.cluster)
+		a.reviewed.Bytes = w.bytesToCopy()
 	}
+}
+
+// private returns the private state after the apply. On a quiet cluster, the next refresh finds the same, so a check for
+// drift shows none.
+func (a *applying) private() private {
+	return private{Throttle: a.rates, Moving: a.moving, Reviewed: a.reviewed}
 }
 
 // decide reads the cluster and returns all its work, or nil after an error.
@@ -94,7 +106,7 @@ func (a *applying) decide(ctx context.Context) *work {
 		a.diags.Append(readFailure(err))
 		return nil
 	}
-	a.moving = c.ownMoves()
+	a.moving, a.hasSeenOthers = c.ownMoves(), a.hasSeenOthers || c.hasForeignMoves()
 
 	w, err := decide(c, a.goal, a.rates)
 	if err != nil {
@@ -120,7 +132,7 @@ func (a *applying) nextPart(w *work) *work {
 		a.diags.Append(impossible(err))
 		return nil
 	}
-	if a.cutBy = reason; len(part.jobs()) == 0 {
+	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 {
 		return nil
 	}
 	return part
@@ -129,14 +141,11 @@ func (a *applying) nextPart(w *work) *work {
 // obstacles returns the errors that a plan would have for the moves of a round. These can differ from the planned
 // ones, so fail_on_risks holds for them as well.
 func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
-	return append(w.fullDisks(), a.run.RecheckRisks(ctx, w.risks(ctx)...)...)
+	return append(a.run.CheckDisks(w.diskCopies()), a.run.RecheckRisks(ctx, w.risks(ctx)...)...)
 }
 
-// move makes the moves of a round.
+// move makes the moves of a round, and then waits for those of other tools.
 func (a *applying) move(ctx context.Context, w *work) {
-	a.run.Executor.Expect(w.unawaited())
-	defer a.run.Executor.Expect(nil)
-
 	results := a.runJobs(ctx, w.jobs())
 	results.addRunning(a.moving)
 	a.rates = results.rates(a.rates, w.rates)
@@ -147,6 +156,24 @@ func (a *applying) move(ctx context.Context, w *work) {
 			a.copied += max(p.size, 0) * int64(len(w.copies(p)))
 		}
 	}
+
+	if !a.diags.HasError() {
+		a.await(ctx, w.waitJobs())
+	}
+}
+
+// await waits for reassignments of other tools. It changes no topic, so it takes no lock.
+func (a *applying) await(ctx context.Context, jobs []reassign.Job) {
+	if len(jobs) == 0 {
+		return
+	}
+
+	var results outcomes
+	for i, started := range a.run.Executor.Start(ctx, jobs...) {
+		result, err := started.Wait()
+		results = append(results, outcome{Outcome: result, job: jobs[i], err: err})
+	}
+	a.diags.Append(results.diagnostics()...)
 }
 
 // runJobs gives the jobs of all topics to the executor at once, and waits for them. It begins when no other resource
@@ -164,7 +191,7 @@ func (a *applying) runJobs(ctx context.Context, jobs []reassign.Job) outcomes {
 	}
 
 	for i, job := range jobs {
-		jobs[i].OnInterruption, jobs[i].Creates = a.onInterruption, a.creates
+		jobs[i].OnInterruption, jobs[i].Creates, jobs[i].OnlyKnownRates = a.onInterruption, a.creates, a.hasSeenOthers
 		a.run.MarkRebalanced(job.Topic)
 	}
 
@@ -246,5 +273,6 @@ func (a *applying) warnOfRest(w *work) {
 	if len(notEmpty) > 0 {
 		reason += fmt.Sprintf(" Replicas remain on %s.", brokerList(notEmpty))
 	}
-	a.diags.AddWarning("The balance needs another apply", reason+" Apply again until the plan is empty.")
+	paragraphs := append([]string{reason + " Apply again until the plan is empty."}, w.fullDisks()...)
+	a.diags.AddWarning("The balance needs another apply", strings.Join(paragraphs, "\n\n"))
 }

@@ -5,7 +5,6 @@ package clusterbalance
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
@@ -42,9 +40,7 @@ func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.
 	facts := r.conditionsOf(ctx, w)
 	facts.limit = b.text(g, e.creates, isRefreshed)
 	diags := diag.Diagnostics{w.summary(facts)}
-	if diags.Append(w.fullDisks()...); !diags.HasError() {
-		diags.Append(r.run.AddCopies(typeName, w.preview, w.dirs)...)
-	}
+	diags.Append(r.run.CheckDisks(w.diskCopies())...)
 	for _, change := range w.risks(ctx) {
 		diags.Append(r.run.CheckRisks(ctx, change)...)
 	}
@@ -54,8 +50,8 @@ func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.
 // readForPlan returns the cluster as the refresh has seen it, because that bounds the apply. Without a refresh, it
 // reads the cluster.
 func (r *Resource) readForPlan(ctx context.Context, g goal, e earlier) (c *cluster, isRefreshed bool, err error) {
-	if snapshot := r.run.Plan().Balance.Load(); snapshot != nil {
-		c, err = readRest(ctx, r.kafka(), *snapshot, g, e)
+	if refreshed := r.run.Plan().Balance.Load(); refreshed != nil {
+		c, err = readRest(ctx, r.kafka(), refreshed.Snapshot, g, e)
 		return c, true, err
 	}
 	c, err = readCluster(ctx, r.kafka(), g, e)
@@ -82,10 +78,10 @@ func (w *work) earlierApply() (e throttle.EarlierApply) {
 
 	resumed := map[int32]bool{}
 	for p := range w.partitions {
-		if w.awaits(p) {
+		if w.resumes(p) {
 			e.Moves = append(e.Moves, p.moveTo(p.target))
 		}
-		if w.awaits(p) || p.topic.hasLeftThrottle {
+		if w.resumes(p) || p.topic.hasLeftThrottle {
 			for _, id := range p.Replicas {
 				resumed[id] = true
 			}
@@ -101,20 +97,6 @@ const deniedText = "Moving replicas and electing leaders needs ALTER on Cluster,
 func isDenied(ctx context.Context, kafka Kafka) bool {
 	may, err := kafka.MayAlterCluster(ctx)
 	return err == nil && !may
-}
-
-// explainShortfalls returns the warning of a plan without changes whose goal is not reached.
-func (r *Resource) explainShortfalls(ctx context.Context, g goal, e earlier) diag.Diagnostics {
-	c, _, err := r.readForPlan(ctx, g, e)
-	if err != nil {
-		return diag.Diagnostics{readFailure(err)}
-	}
-
-	// If work has come up since the last refresh, the next one shows it.
-	if w, err := decide(c, g, nil); err == nil && !w.isPending() && len(w.shortfalls) > 0 {
-		return diag.Diagnostics{w.summary(conditions{})}
-	}
-	return nil
 }
 
 // unknownMoves returns the warning of a plan that cannot compute the moves.
@@ -139,16 +121,6 @@ func impossible(err error) diag.Diagnostic {
 	}
 	return diag.NewErrorDiagnostic(summary,
 		display.Sentence(display.Capitalize(err.Error()))+" List fewer brokers in brokers_to_empty and cordoned, or add a broker.")
-}
-
-// fullDisks returns an error for each broker that has no room for the replicas of the brokers to empty.
-func (w *work) fullDisks() (diags diag.Diagnostics) {
-	for _, shortage := range w.preview.Full {
-		diags.AddError(reassign.FullSummary(shortage.Broker), fmt.Sprintf(
-			"%s. Kafka takes a full directory offline with all its replicas. Replicas that have moved in the last minute "+
-				"may still take up space. Free disk space or add a broker, or take %s out of brokers_to_empty.", display.Capitalize(shortage.String()), brokerList(w.goal.toEmpty)))
-	}
-	return diags
 }
 
 // risks returns the change of each topic that gets a copy, for the risk checks.

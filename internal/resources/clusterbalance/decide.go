@@ -24,7 +24,8 @@ type work struct {
 	// moves has the new replicas of the partitions that change. holds has those that cannot move now.
 	moves map[*partition][]int32
 	holds map[*partition]hold
-	// preview has the cost of the moves, and of the reassignments in progress that the apply waits for.
+	// running has all reassignments in progress. preview has the cost of the moves, and of those that the apply resumes.
+	running []reassign.Transfer
 	preview reassign.Preview
 	// cramped has the directories that could not take the part of their broker. hasDropped: moves did not fit even
 	// after the planner had given these brokers less.
@@ -234,7 +235,7 @@ func (w *work) jobs() (jobs []reassign.Job) {
 
 		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}}
 		for _, p := range t.partitions {
-			if _, changes := w.moves[p]; changes || w.awaits(p) {
+			if _, changes := w.moves[p]; changes || w.resumes(p) {
 				job.Moves, job.Optional[p.Partition] = append(job.Moves, p.moveTo(w.next(p))), w.isOptional(p)
 			}
 		}
@@ -256,7 +257,7 @@ func (w *work) removesThrottles() bool { return len(w.rates) > 0 || !w.hasForeig
 
 // isPending reports whether an apply has something to do.
 func (w *work) isPending() bool {
-	return len(w.cancellations) > 0 || len(w.jobs()) > 0 || len(w.elections()) > 0
+	return len(w.cancellations) > 0 || len(w.jobs()) > 0 || len(w.waitJobs()) > 0 || len(w.elections()) > 0
 }
 
 // copies returns the brokers that get a new replica of a partition by a move of this apply.

@@ -362,7 +362,7 @@ func TestCapacity(t *testing.T) {
 
 	g := defaults()
 	g.Capacity = map[int32]int64{1: 21 * gib, 2: 10.5 * gib, 3: 10.5 * gib}
-	expectSays(t, d.decide(t, g), conditions{}, "190 -> 95", "more than 90 % of the capacity")
+	expectSays(t, d.decide(t, g), conditions{}, "0 -> 95", "more than 90 % of the capacity of brokers [1, 2, 3]")
 
 	delete(g.Capacity, 3)
 	if _, err := decide(newCluster(d.reading(), nil), g, nil); err == nil || !strings.Contains(impossible(err).Detail(), "[3]") {

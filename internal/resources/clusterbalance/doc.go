@@ -10,6 +10,7 @@
 //	cluster.go     the facts of one reading: brokers, partitions, sizes and health
 //	decide.go      the moves, elections and throttles that are pending
 //	space.go       the moves that fit on the disks
+//	disks.go       the texts about disks
 //	purposes.go    the reason for each copy
 //	running.go     the reassignments in progress: its own, those of other tools, and those to cancel
 //	traffic.go     the write rates, by which an apply chooses among the moves

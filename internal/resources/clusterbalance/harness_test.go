@@ -70,3 +70,13 @@ func (h harness) expectNoChanges(r *acctest.Resource, config values) acctest.Dia
 	p.Expect(h.t, acctest.NoOp, "balanced", true)
 	return p.Diagnostics
 }
+
+// expectNoDrift fails the test unless the plan of an empty configuration is empty, and its refresh stores what the apply
+// has stored. terraform plan -refresh-only compares private state too.
+func (h harness) expectNoDrift(r *acctest.Resource) {
+	h.t.Helper()
+	stored := r.Raw()
+	if h.Empty(r, values{}); r.Raw() != stored {
+		h.t.Errorf("The apply has stored %s, and the refresh %s", stored, r.Raw())
+	}
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // outcome is how the job of one topic ended.
@@ -117,13 +118,14 @@ func (all outcomes) addRunning(moving map[string][]int32) {
 	}
 }
 
-// diagnostics returns at most one warning and one error for all topics.
+// diagnostics returns the warnings about disks, and at most one other warning and one error for all topics.
 func (all outcomes) diagnostics() (diags diag.Diagnostics) {
 	var warnings, problems []string
 	interruption := ""
 	for _, o := range all {
 		warnings = append(warnings, o.Warnings...)
 		problems = append(problems, o.problems()...)
+		diags.Append(runstate.DiskWarnings(o.Outcome)...)
 
 		if diagnostics.Interruption(o.err) != "" {
 			interruption = reassign.StopText(o.err) + " "

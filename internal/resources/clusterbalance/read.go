@@ -68,7 +68,7 @@ func readRest(ctx context.Context, kafka Kafka, snapshot overview.Snapshot, g go
 	r.configs = readConfigs(ctx, kafka, snapshot.Topics, g.keep)
 
 	c := newCluster(r, g.keep)
-	e.recognize(ctx, kafka, c, g)
+	e.recognize(ctx, kafka, c)
 	return c, ctx.Err()
 }
 

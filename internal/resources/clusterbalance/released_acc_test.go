@@ -14,7 +14,7 @@ import (
 
 // openReleasedState uses the state files that testdata/record.sh has recorded. The plan of the settled one is empty.
 // With the other one, an apply finishes the reassignment that was interrupted, and removes its throttle.
-func openReleasedState(h harness, w *cli.Workspace) {
+func openReleasedState(h harness, w *cli.Workspace, release string) {
 	topic := h.prefix + "events"
 	h.Cluster.CreateTopicOn(h.t, topic, []int32{1}, []int32{2}, []int32{3})
 	h.Cluster.Produce(h.t, topic, 3, partitionBytes)
@@ -22,14 +22,14 @@ func openReleasedState(h harness, w *cli.Workspace) {
 	// With another rate than the recorded one, only private state shows that the provider set the throttle.
 	reassignment := fmt.Sprintf("reassignment = { throttle_bytes_per_second = %d }", fast)
 	w.Write("provider.tf", cli.ProviderBlock(h.Requests.BootstrapServers(), reassignment))
-	w.Write("main.tf", h.releasedFile("main.tf"))
+	w.Write("main.tf", h.releasedFile(release, "main.tf"))
 
-	w.Write("terraform.tfstate", h.releasedFile("settled.json"))
+	w.Write("terraform.tfstate", h.releasedFile(release, "settled.json"))
 	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
 	h.ExpectNoWrites()
 
 	h.moveWithThrottle(topic, 2, 3, 1, slow)
-	w.Write("terraform.tfstate", h.releasedFile("interrupted.json"))
+	w.Write("terraform.tfstate", h.releasedFile(release, "interrupted.json"))
 	w.Run("apply", "-auto-approve", "-var=empty=[3]").Succeeds().Says("0 added, 1 changed, 0 destroyed").SaysNot("outside Terraform")
 
 	h.expectSpread(counts{1: 2, 2: 1}, nil)
@@ -38,9 +38,9 @@ func openReleasedState(h harness, w *cli.Workspace) {
 }
 
 // releasedFile returns a recorded file, with the registry of this CLI.
-func (h harness) releasedFile(name string) string {
+func (h harness) releasedFile(release, name string) string {
 	h.t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", "0267cbb6", name))
+	text, err := os.ReadFile(filepath.Join("testdata", release, name))
 	if err != nil {
 		h.t.Fatal(err)
 	}

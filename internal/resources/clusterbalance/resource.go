@@ -44,11 +44,8 @@ type private struct {
 	Throttle throttle.Rates `json:"throttle,omitzero"`
 	// Moving has the target of each reassignment that an apply has left running, by topic and partition.
 	Moving map[string][]int32 `json:"moving,omitempty"`
-	// Reviewed is the finding of the last refresh, unless an apply has come after it.
+	// Reviewed is the finding of the last refresh, or the last one of an apply that has succeeded after it.
 	Reviewed *reviewed `json:"reviewed,omitempty"`
-	// FallsShort: the last refresh found that the goal is not reached, and that no apply can change that. A plan
-	// without changes then reads the cluster to give the reasons.
-	FallsShort bool `json:"falls_short,omitempty"`
 }
 
 // earlier returns the signs of the balance's own reassignments.
@@ -104,8 +101,8 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	switch {
 	case resp.Diagnostics.HasError():
 	case !needsApply(plan, state):
-		if noted.FallsShort && r.run.ChecksRisks() {
-			resp.Diagnostics.Append(r.explainShortfalls(ctx, plan.goal(), e)...)
+		if refreshed := r.run.Plan().Balance.Load(); refreshed != nil {
+			resp.Diagnostics.Append(refreshed.Shortfall...)
 		}
 	case r.run.Kafka == nil || !plan.isKnown(ctx):
 		resp.Diagnostics.Append(r.unknownMoves()...)
@@ -139,7 +136,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		return
 	}
 	resp.Diagnostics.Append(resp.State.Set(ctx, plan)...)
-	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, private{Throttle: a.rates, Moving: a.moving})...)
+	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, a.private())...)
 }
 
 func (r *Resource) newApplying(plan model, e earlier, b bound) *applying {
@@ -165,7 +162,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	if needsApply(plan, state) {
 		a := r.newApplying(plan, r.earlier(noted, false), boundOf(noted, plan, state))
 		a.balance(limited)
-		noted.Throttle, noted.Moving, noted.Reviewed = a.rates, a.moving, nil
+		noted = a.private()
 		resp.Diagnostics.Append(a.diags...)
 	}
 	if resp.Diagnostics.HasError() {
@@ -199,16 +196,20 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 		resp.Diagnostics.Append(readFailure(err))
 		return
 	}
-	r.run.Plan().Balance.Store(&snapshot)
 	noted.Moving, noted.Reviewed = c.ownMoves(), newReviewed(c)
 
 	// The plan reports an impossible goal, because the configuration may have corrected it.
 	w, err := decide(c, state.goal(), noted.Throttle)
 	isBalanced := err == nil && !w.isPending()
-	noted.FallsShort = isBalanced && len(w.shortfalls) > 0
 	if err == nil {
 		noted.Reviewed.Bytes = w.bytesToCopy()
 	}
+
+	refreshed := &runstate.RefreshedBalance{Snapshot: snapshot}
+	if isBalanced && len(w.shortfalls) > 0 {
+		refreshed.Shortfall.Append(w.summary(conditions{}))
+	}
+	r.run.Plan().Balance.Store(refreshed)
 
 	resp.Diagnostics.Append(resp.State.SetAttribute(ctx, path.Root(attrBalanced), isBalanced)...)
 	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, noted)...)

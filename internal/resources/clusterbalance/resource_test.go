@@ -27,7 +27,7 @@ func TestBalanceAndDrift(t *testing.T) {
 
 	h.ApplyPlan(p).Errors().None(t)
 	h.expectSpread(counts{1: 4, 2: 4, 3: 4}, counts{1: 2, 2: 2, 3: 2})
-	h.Empty(r, values{})
+	h.expectNoDrift(r)
 	small := len(r.Raw())
 
 	h.topic("b", 12, 3)
@@ -36,7 +36,7 @@ func TestBalanceAndDrift(t *testing.T) {
 	r.ExpectState(t, "balanced", false)
 	h.ApplyPlan(p).Errors().None(t)
 	h.expectSpread(counts{1: 8, 2: 8, 3: 8}, counts{1: 6, 2: 6, 3: 6})
-	h.Empty(r, values{})
+	h.expectNoDrift(r)
 	if len(r.Raw()) != small {
 		t.Errorf("The state has grown with the cluster: %s", r.Raw())
 	}

@@ -52,8 +52,8 @@ func TestRackRepairFillsNoDisk(t *testing.T) {
 	}
 
 	w := d.decide(t, defaults())
-	if got := replicasAfter(w)[6]; got != 54 || w.fullDisks().HasError() {
-		t.Errorf("The first broker of a third rack gets %d GiB of 61; %v", got, w.fullDisks())
+	if got := replicasAfter(w)[6]; got != 54 || diskErrors(w).HasError() {
+		t.Errorf("The first broker of a third rack gets %d GiB of 61; %v", got, diskErrors(w))
 	}
 	expectSays(t, w, conditions{}, "to spread partitions over more racks", "90 % full: /a of broker 7")
 }
@@ -117,12 +117,12 @@ func TestSmallDirectoryLimitsItsBroker(t *testing.T) {
 	d.volumes[1] = 200
 
 	w := decideOn(t, withSmallDirectory(d), defaults())
-	if got := replicasAfter(w)[1]; got < 30 || got > 36 || w.fullDisks().HasError() {
-		t.Errorf("Broker 2 gets %d GiB, half of them in 20 GiB; %v", got, w.fullDisks())
+	if got := replicasAfter(w)[1]; got < 30 || got > 36 || diskErrors(w).HasError() {
+		t.Errorf("Broker 2 gets %d GiB, half of them in 20 GiB; %v", got, diskErrors(w))
 	}
 	expectSays(t, w, conditions{}, "/small of broker 2")
 
-	if said := decideOn(t, withSmallDirectory(d), emptying(1)).fullDisks(); len(said) != 1 || !strings.Contains(said[0].Detail(), "/small") {
+	if said := diskErrors(decideOn(t, withSmallDirectory(d), emptying(1))); len(said) != 1 || !strings.Contains(said[0].Detail(), "/small") {
 		t.Errorf("Emptying broker 1 says %v", said)
 	}
 }
@@ -131,15 +131,15 @@ func TestEmptyingAvoidsASmallDirectory(t *testing.T) {
 	d := onBrokers(3, 96, []int32{1})
 	d.volumes[2] = 200
 
-	if w := decideOn(t, withSmallDirectory(d), emptying(1)); replicasAfter(w)[0] > 0 || w.fullDisks().HasError() {
-		t.Errorf("The replicas are %v; %v", replicasAfter(w), w.fullDisks())
+	if w := decideOn(t, withSmallDirectory(d), emptying(1)); replicasAfter(w)[0] > 0 || diskErrors(w).HasError() {
+		t.Errorf("The replicas are %v; %v", replicasAfter(w), diskErrors(w))
 	}
 }
 
 func TestEmptyingMayPassTheLimit(t *testing.T) {
 	w := onBrokers(2, 95, []int32{1}).decide(t, emptying(1))
-	if w.fullDisks().HasError() {
-		t.Error(w.fullDisks())
+	if diskErrors(w).HasError() {
+		t.Error(diskErrors(w))
 	}
 	expectSays(t, w, conditions{}, "/a of broker 2 up to 95 % full")
 }
@@ -226,14 +226,21 @@ func copying(lists ...[]int32) described {
 	return d
 }
 
-func TestMoveOfAnotherToolIsNoWork(t *testing.T) {
+func TestMoveOfAnotherToolIsOnlyAwaitedIfItEmptiesABroker(t *testing.T) {
 	d := copying([]int32{1}, []int32{2})
 	if w := d.decide(t, defaults()); w.isPending() {
 		t.Errorf("The jobs are %+v", w.jobs())
 	}
 
 	d = copying([]int32{2})
-	expectSays(t, d.decide(t, emptying(1)), conditions{}, "Replicas remain on broker 1", "t-0 keeps the target", "Another tool")
+	w := d.decide(t, emptying(1))
+	if waits := w.waitJobs(); len(w.jobs()) > 0 || len(waits) != 1 || !waits[0].OnlyWaits || len(w.shortfalls) > 0 {
+		t.Errorf("The jobs are %+v and %+v; %v", w.jobs(), waits, w.shortfalls)
+	}
+	expectSays(t, w, conditions{}, "Apply waits for 1 reassignment", "Another tool", "leaves their throttle")
+
+	d.down = []int32{3}
+	expectSays(t, d.decide(t, emptying(1)), conditions{}, "Replicas remain on broker 1", "t-0 keeps the target", "does not wait")
 }
 
 func TestCopyToABrokerThatIsDown(t *testing.T) {

@@ -4,6 +4,7 @@ package clusterbalance
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
@@ -12,27 +13,27 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
-// earlier has the signs by which the balance tells its own reassignments from those of other tools. Kafka does
-// not record who has started one.
+// earlier has the two signs by which the balance tells its own reassignments from those of other tools: private state
+// notes them, or they have the configured rate. Kafka does not record who has started one.
 type earlier struct {
 	// rates and moving are the notes of an earlier apply, as in private.
 	rates  throttle.Rates
 	moving map[string][]int32
 	// throttle is the configured rate, 0 for none.
 	throttle int64
-	// creates: there is no state, so an interrupted apply before this one has noted nothing.
+	// creates: there is no state, so an interrupted apply before this one has noted no rates.
 	creates bool
 }
 
 // recognize marks the reassignments in progress that an earlier apply of the balance has begun.
-func (e earlier) recognize(ctx context.Context, kafka throttle.Kafka, c *cluster, g goal) {
+func (e earlier) recognize(ctx context.Context, kafka throttle.Kafka, c *cluster) {
 	var moves []reassign.Move
 	doubtful := map[overview.PartitionID]*partition{}
 	for p := range c.partitions {
 		if !p.isMoving || p.topic.isKept {
 			continue
 		}
-		if p.isOwn = e.hasBegun(p, g); !p.isOwn && p.isThrottled() {
+		if p.isOwn = slices.Equal(e.moving[p.String()], p.target); !p.isOwn && p.isThrottled() {
 			moves, doubtful[p.id()] = append(moves, p.moveTo(p.target)), p
 		}
 	}
@@ -40,18 +41,6 @@ func (e earlier) recognize(ctx context.Context, kafka throttle.Kafka, c *cluster
 	for _, move := range throttle.FindOwn(ctx, kafka, moves, e.throttle, e.rates) {
 		doubtful[overview.PartitionID{Topic: move.Topic, Number: move.Partition}].isOwn = true
 	}
-}
-
-// hasBegun reports whether a reassignment counts as the balance's whatever the rates of its brokers are. Without a
-// note, it takes two of three signs: there is no state, the move empties a listed broker, and no throttle is involved.
-func (e earlier) hasBegun(p *partition, g goal) bool {
-	if slices.Equal(e.moving[p.String()], p.target) {
-		return true
-	}
-
-	empties := slices.ContainsFunc(placement.Added(p.target, p.former), func(id int32) bool { return slices.Contains(g.toEmpty, id) })
-	isUnthrottled := e.throttle == 0 && !p.isThrottled()
-	return e.creates && (empties || isUnthrottled) || empties && isUnthrottled
 }
 
 // ownMoves returns the targets of the balance's reassignments in progress, for private state.
@@ -75,10 +64,52 @@ func (c *cluster) hasForeignMoves() bool {
 	return false
 }
 
-// awaits reports whether an apply waits for the reassignment of a partition. It does not for one that cannot end
-// before a broker is back, because that would fail each apply.
-func (c *cluster) awaits(p *partition) bool {
-	if !p.isMoving || !p.isOwn || p.Leader < 0 {
+// runningMoves returns every reassignment that Kafka lists, also those of hidden topics, unless it counts as cancelled.
+func (c *cluster) runningMoves() []reassign.Move {
+	listed := reassign.Listed(c.snapshot.Moving).Changing(slices.Collect(maps.Keys(c.brokers)))
+	return slices.DeleteFunc(listed, func(m reassign.Move) bool {
+		return slices.ContainsFunc(c.cancellations, func(other cancellation) bool {
+			return other.move.Topic == m.Topic && other.move.Partition == m.Partition
+		})
+	})
+}
+
+// awaits reports whether an apply waits for the reassignment of a partition.
+func (w *work) awaits(p *partition) bool { return w.resumes(p) || w.follows(p) }
+
+// resumes reports whether an apply takes over the balance's own reassignment of a partition.
+func (c *cluster) resumes(p *partition) bool { return p.isMoving && p.isOwn && c.canEnd(p) }
+
+// follows reports whether an apply waits for a reassignment of another tool, because that takes a replica off a broker
+// to empty.
+func (w *work) follows(p *partition) bool {
+	if !p.isMoving || p.isOwn {
+		return false
+	}
+
+	removing := placement.Added(p.target, p.former)
+	return len(placement.Added(w.goal.toEmpty, removing)) < len(removing) && w.canEnd(p)
+}
+
+// waitJobs returns a job of the executor for each topic with reassignments to follow.
+func (w *work) waitJobs() (jobs []reassign.Job) {
+	for _, t := range w.topics {
+		job := reassign.Job{Topic: t.Name, TopicID: t.ID, OnlyWaits: true}
+		for _, p := range t.partitions {
+			if w.follows(p) {
+				job.Moves = append(job.Moves, p.moveTo(p.target))
+			}
+		}
+		if len(job.Moves) > 0 {
+			jobs = append(jobs, job)
+		}
+	}
+	return jobs
+}
+
+// canEnd reports whether a reassignment needs no broker that is down. To wait for another one would fail each apply.
+func (c *cluster) canEnd(p *partition) bool {
+	if p.Leader < 0 {
 		return false
 	}
 

@@ -19,11 +19,11 @@ func (w *work) explain(planned []placement.Shortfall) []string {
 	texts := slices.Concat(w.notEmptied(planned), w.notDemoted(), w.hiddenLeaders())
 
 	for _, s := range planned {
-		if s.Kind != placement.NotEmptied && s.Kind != placement.NotDemoted {
+		if s = w.withoutGuessedCapacity(s); s.Kind != placement.NotEmptied && s.Kind != placement.NotDemoted && len(s.Brokers) > 0 {
 			texts = append(texts, w.withHolds(s, func(*partition) bool { return true }))
 		}
 	}
-	return slices.Concat(texts, w.fullDirs(planned), w.troubles(), w.withoutRack(), w.hiddenTopics())
+	return slices.Concat(texts, w.fullDisks(), w.fullDirs(planned), w.troubles(), w.withoutRack(), w.hiddenTopics())
 }
 
 // notEmptied names the brokers to empty that keep replicas.

@@ -3,69 +3,71 @@
 package clusterbalance
 
 import (
-	"cmp"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 )
 
-// maxPlans is how often the planner runs for one scope. Each run after the first gives less to the brokers whose
-// directories could not take their part. The moves that still do not fit then are dropped.
-const maxPlans = 4
+// maxLowerings is how often brokers whose directories cannot take their part get less room.
+const maxLowerings = 3
 
-// planMoves sets the moves that fit on the disks, and their preview. Moves that empty a broker stay even if they
-// do not fit, so that the plan fails.
+// planMoves sets the moves that fit on the disks, and their preview. The planner knows the room of each broker, and only
+// the gate knows its directories. So the planner runs again, with less freedom, until the gate accepts its moves.
+// Moves that empty a broker stay even if they do not fit, so that the plan fails.
 func (w *work) planMoves() (plan placement.ClusterPlan, err error) {
+	w.running = w.dirs.Running(w.runningMoves())
 	w.options.Room = w.rooms()
-	for range maxPlans {
-		if plan, err = w.planOnce(); err != nil {
+
+	for lowerings := 0; ; {
+		if plan, err = w.planOnce(w.options); err != nil {
 			return plan, err
 		}
-		if !w.lowerRooms() {
-			break
+
+		switch {
+		case lowerings < maxLowerings && w.lowerRooms():
+			lowerings++
+		case w.options.Scope == placement.Everything && slices.ContainsFunc(w.preview.Stuck, w.empties):
+			// The other moves may have taken the space, or be part of the same change of a list.
+			w.options.Scope, w.options.Room, lowerings = placement.EmptyAndDemote, w.rooms(), 0
+		default:
+			return plan, w.dropOptionalMoves()
 		}
 	}
+}
 
-	// The other moves may have taken the space, or be part of the same change of a list.
-	empties := func(t reassign.Transfer) bool { return len(placement.Added(w.goal.toEmpty, t.From)) < len(t.From) }
-	if w.options.Scope == placement.Everything && slices.ContainsFunc(w.preview.Stuck, empties) {
-		w.options.Scope = placement.EmptyAndDemote
-		return w.planMoves()
-	}
+// empties reports whether a partition that moves has a replica on a broker to empty.
+func (w *work) empties(t reassign.Transfer) bool {
+	return len(placement.Added(w.goal.toEmpty, t.From)) < len(t.From)
+}
 
+// dropOptionalMoves removes the optional moves that do not fit.
+//
+// The room of a broker with several directories depends on those that Kafka chooses next. Each move changes that, and the
+// way back can look better afterwards. So the copies then also go unless they bring the bytes closer to the shares, which
+// cannot go in circles.
+func (w *work) dropOptionalMoves() error {
 	for w.dropStuckMoves() {
 		w.preview = w.newPreview()
 	}
-
-	// The lowered limits depend on the directories that Kafka chooses next, so each move changes them, and the way
-	// back can look better afterwards. Copies that bring the bytes closer to the shares cannot go in circles.
-	if len(w.cramped) > 0 && w.onlyEvensOut() && !w.narrowsBytes() {
-		return plan, w.planWithoutRoom()
+	if len(w.cramped) == 0 || !w.onlyEvensOut() || w.narrowsBytes() {
+		return nil
 	}
-	return plan, nil
-}
 
-// planWithoutRoom sets the moves that need no room. The shortfalls and the rooms stay those of the real disks.
-func (w *work) planWithoutRoom() error {
-	rooms := w.options.Room
-	w.options.Room = map[int32]placement.Room{}
+	withoutRoom := w.options
+	withoutRoom.Room, w.hasDropped = map[int32]placement.Room{}, true
 	for id := range w.brokers {
-		w.options.Room[id] = placement.Room{}
+		withoutRoom.Room[id] = placement.Room{}
 	}
-
-	_, err := w.planOnce()
-	w.options.Room, w.hasDropped = rooms, true
+	_, err := w.planOnce(withoutRoom)
 	return err
 }
 
 // planOnce sets the planner's moves and their preview.
-func (w *work) planOnce() (placement.ClusterPlan, error) {
-	plan, err := placement.PlanCluster(w.plannerTopics(), w.listedBrokers(), w.options)
+func (w *work) planOnce(options placement.Options) (placement.ClusterPlan, error) {
+	plan, err := placement.PlanCluster(w.plannerTopics(), w.listedBrokers(), options)
 	if err != nil {
 		return plan, err
 	}
@@ -99,26 +101,13 @@ func (w *work) narrowsBytes() bool {
 
 // rooms returns the bytes that each broker can gain when the reassignments in progress have ended.
 func (w *work) rooms() map[int32]placement.Room {
-	coming := map[int32]int64{}
-	for p := range w.partitions {
-		if !p.isMoving {
-			continue
-		}
-		for _, id := range placement.Added(p.former, p.target) {
-			coming[id] += max(p.size-max(w.brokers[id].sizeOf(p.topic.Name, p.Partition), 0), 0)
-		}
-		for _, id := range placement.Added(p.target, p.former) {
-			if w.awaits(p) {
-				coming[id] -= max(p.size, 0)
-			}
-		}
-	}
+	before := reassign.NewPreview(w.transfers(nil), w.running, w.dirs, w.racks)
 
 	rooms := map[int32]placement.Room{}
 	for id := range w.brokers {
-		toLimit, isKnown := w.dirs.Room(id, reassign.UpToLimit)
-		if toFull, _ := w.dirs.Room(id, reassign.UpToFull); isKnown {
-			rooms[id] = placement.Room{ToLimit: max(toLimit-coming[id], 0), ToFull: max(toFull-coming[id], 0)}
+		toLimit, isKnown := before.Room(id, reassign.UpToLimit)
+		if toFull, _ := before.Room(id, reassign.UpToFull); isKnown {
+			rooms[id] = placement.Room{ToLimit: toLimit, ToFull: toFull}
 		}
 	}
 	return rooms
@@ -182,62 +171,23 @@ func (w *work) dropStuckMoves() bool {
 	return len(stuck) > 0
 }
 
-// newPreview judges the moves together with all reassignments in progress.
+// newPreview replays the gate for the moves.
 func (w *work) newPreview() reassign.Preview {
-	transfers := w.unawaited()
-	for p := range w.partitions {
-		if _, changes := w.moves[p]; changes || w.awaits(p) {
-			transfers = append(transfers, w.transfer(p))
-		}
-	}
-	return reassign.NewPreview(transfers, w.dirs, w.racks)
+	return reassign.NewPreview(w.transfers(w.moves), w.running, w.dirs, w.racks)
 }
 
-// unawaited returns the reassignments in progress that the apply does not wait for.
-func (w *work) unawaited() (transfers []reassign.Transfer) {
+// transfers returns some moves, and the balance's own reassignments that the apply waits for.
+func (w *work) transfers(moves map[*partition][]int32) (transfers []reassign.Transfer) {
 	for p := range w.partitions {
-		if p.isMoving && !w.awaits(p) {
-			t := w.transfer(p)
-			t.MayNotEnd = true
-			transfers = append(transfers, t)
+		if _, changes := moves[p]; !changes && !w.resumes(p) {
+			continue
 		}
+
+		t := reassign.Transfer{Move: p.moveTo(w.next(p)), Size: p.size, Leader: p.Leader}
+		if w.isOptional(p) {
+			t.Ceiling = reassign.UpToLimit
+		}
+		transfers = append(transfers, t)
 	}
 	return transfers
-}
-
-func (w *work) transfer(p *partition) reassign.Transfer {
-	t := reassign.Transfer{Move: p.moveTo(w.next(p)), Size: p.size, Leader: p.Leader}
-	if w.isOptional(p) {
-		t.Ceiling = reassign.UpToLimit
-	}
-	return t
-}
-
-// fullDirs returns a text that names the directories for which the balance does less, if there are any.
-func (w *work) fullDirs(planned []placement.Shortfall) []string {
-	lacksRoom := slices.ContainsFunc(planned, func(s placement.Shortfall) bool { return slices.Contains(s.Reasons, placement.ByRoom) })
-	if !lacksRoom && !w.hasDropped {
-		return nil
-	}
-
-	largest := int64(0)
-	for p := range w.partitions {
-		largest = max(largest, p.size)
-	}
-
-	var places []string
-	gains := w.gains()
-	for _, id := range w.accepting() {
-		room, isLimited := w.options.Room[id]
-		if w.cramped[id] != "" || isLimited && room.ToLimit-max(gains[id], 0) < largest {
-			places = append(places, fmt.Sprintf("%s of broker %d", cmp.Or(w.cramped[id], w.dirs.Fullest(id)), id))
-		}
-	}
-	if len(places) == 0 {
-		return nil
-	}
-
-	return []string{fmt.Sprintf("More copies could make these log directories more than %d %% full: %s. "+
-		"Kafka puts a new replica into the directory with the fewest partitions, however full it is. "+
-		"Free or add disk space there.", reassign.FillLimit, strings.Join(places, ", "))}
 }

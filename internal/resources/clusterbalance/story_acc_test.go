@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -34,8 +35,11 @@ func TestAccClusterBalance_story(t *testing.T) {
 
 	followGuides(t, w, cluster)
 	t.Run("interrupted create", func(t *testing.T) { interruptCreate(newHarness(t, cluster)) })
-	t.Run("released state", func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t)) })
+	for _, release := range []string{"0267cbb6", "8f2dee5c"} {
+		t.Run("state of "+release, func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t), release) })
+	}
 	t.Run("throttle of another tool", func(t *testing.T) { keepOtherThrottle(newHarness(t, cluster)) })
+	t.Run("another tool empties a broker", func(t *testing.T) { awaitOtherTool(newHarness(t, cluster)) })
 	t.Run("lost target", func(t *testing.T) { loseTarget(newHarness(t, cluster)) })
 	t.Run("broken broker", func(t *testing.T) { breakBroker(newHarness(t, cluster)) })
 }
@@ -189,6 +193,14 @@ func interruptCreate(h harness) {
 	h.expectNoThrottle(topic)
 
 	h.interrupt(r, config, topic).Expect(h.t, "interrupted", "2 still being moved", "removes the throttle")
+
+	// The configured rate is the only sign of these copies. An operator then lifts it, so that the test need not wait.
+	p := h.Plan(r, config)
+	p.Diagnostics.Expect(h.t, "Apply waits for 2 reassignments")
+	if strings.Contains(p.Diagnostics.String(), "Another tool") {
+		h.t.Errorf("The plan does not recognize its own copies: %s", p.Diagnostics)
+	}
+	h.replaceRate(slow, fast)
 
 	h.Provider["reassignment"] = values{"throttle_bytes_per_second": fast}
 	h.Apply(r, config)

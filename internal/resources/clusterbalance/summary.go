@@ -181,13 +181,8 @@ func (w *work) table(loads []*load) string {
 
 	fmt.Fprintln(columns, "broker\treplicas\tleaders\tbytes\t% full\t")
 	for _, l := range loads {
-		full := "unknown"
-		if capacity := float64(w.options.Capacity[l.id]); capacity > 0 {
-			full = fmt.Sprintf("%.0f -> %.0f", 100*float64(l.before.Bytes)/capacity, 100*float64(l.after.Bytes)/capacity)
-		}
-
 		fmt.Fprintf(columns, "%d\t%d -> %d\t%s\t%s\t%s\t\n", l.id, l.before.Replicas, l.after.Replicas,
-			l.leadersText(), l.bytesText(), full)
+			l.leadersText(), l.bytesText(), w.fullestText(l))
 	}
 
 	_ = columns.Flush() // a strings.Builder does not fail
@@ -199,10 +194,13 @@ func (w *work) notes(c conditions) (notes []string) {
 	for _, overfill := range w.preview.Overfills {
 		notes = append(notes, overfill.OverfillText()+" Free disk space, or add a broker.")
 	}
+	notes = append(notes, w.relievedDisks()...)
 
-	var unknownSizes, lastCopies, foreign int64
+	var unknownSizes, lastCopies, foreign, followed int64
 	for p := range w.partitions {
-		if p.isMoving && !p.isOwn {
+		if w.follows(p) {
+			followed++
+		} else if p.isMoving && !p.isOwn {
 			foreign++
 		}
 		if p.size < 0 {
@@ -219,6 +217,10 @@ func (w *work) notes(c conditions) (notes []string) {
 	if foreign > 0 {
 		notes = append(notes, fmt.Sprintf("Another tool seems to be moving %s. The table counts the new replicas. "+
 			"Apply does not wait for them, and leaves their throttle.", display.Count(foreign, "partition")))
+	}
+	if followed > 0 {
+		notes = append(notes, fmt.Sprintf("Another tool seems to be moving %s off a broker in brokers_to_empty. "+
+			"Apply waits for them, and leaves their throttle.", display.Count(followed, "partition")))
 	}
 	if lastCopies > 0 {
 		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s without a healthy replica on another broker "+

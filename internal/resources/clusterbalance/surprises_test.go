@@ -110,3 +110,24 @@ func keepOtherThrottle(h harness) {
 	h.Cluster.DeleteTopic(h.t, other)
 	h.ResetBrokerConfigs()
 }
+
+// Another tool moves the only partition off broker 3. The first apply waits for that, and leaves the tool's rate.
+func awaitOtherTool(h harness) {
+	const rate = 300_000
+	topic := h.topic("other", 1, 3)
+	h.Cluster.Produce(h.t, topic, 1, 2*partitionBytes)
+	h.moveWithThrottle(topic, 0, 3, 1, rate)
+
+	h.Provider["reassignment"] = values{"throttle_bytes_per_second": fast}
+	r, emptied := h.Resource(typeName), values{"brokers_to_empty": []any{3}}
+	h.Apply(r, emptied).Expect(h.t, "Apply waits for 1 reassignment", "leaves their throttle")
+
+	if replicas := h.spread().Replicas; replicas[3] > 0 {
+		h.t.Errorf("The replicas are %v", replicas)
+	}
+	for _, id := range []int{1, 3} {
+		h.ExpectConfigs(acctest.Broker(id), throttleOf(topic, 0, 3, 1, rate)[acctest.Broker(id)])
+	}
+	h.expectNoChanges(r, emptied)
+	h.ResetBrokerConfigs()
+}

@@ -50,3 +50,19 @@ func (h harness) moveWithThrottle(topic string, partition, from, to int32, rate 
 		return nil
 	})
 }
+
+// replaceRate gives another rate to the brokers that have one.
+func (h harness) replaceRate(former, rate int) {
+	h.t.Helper()
+	for _, b := range h.Cluster.Brokers() {
+		change := acctest.Change{}
+		for key, value := range h.Configs(acctest.Broker(b.ID)) {
+			if value == fmt.Sprint(former) {
+				change[key] = fmt.Sprint(rate)
+			}
+		}
+		if len(change) > 0 {
+			h.ChangeConfigs(acctest.Broker(b.ID), change)
+		}
+	}
+}

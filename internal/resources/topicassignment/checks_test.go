@@ -110,27 +110,6 @@ func TestCheckRackSpread(t *testing.T) {
 	b.tf.Plan(r, explicit(topic, lists{{1}, {2}, {3}})).Diagnostics.NoErrors(t)
 }
 
-// The check disk_space. A destination reports less space than the new replicas need.
-func TestCheckDiskSpace(t *testing.T) {
-	b := newBench(t)
-	topic := b.topic(lists{{1}})
-	b.fill(topic, 1)
-	r := b.imported(topic)
-	stop := b.rec.Intercept(func(q testbed.Request) testbed.Verdict {
-		if q.Key != keyDescribeLogDirs || q.Broker != 3 {
-			return testbed.Forward()
-		}
-		return testbed.EditAnswer(func(answer kmsg.Response) {
-			for i := range answer.(*kmsg.DescribeLogDirsResponse).Dirs {
-				answer.(*kmsg.DescribeLogDirsResponse).Dirs[i].UsableBytes = 2 << 20
-			}
-		})
-	})
-	defer stop()
-	b.rejectedUnlessSkipped(r, explicit(topic, lists{{1, 3}}), "disk_space", "assignment", "Broker 3 has too little disk space", "3.1 MiB", "2.0 MiB of disk space left")
-	b.tf.Plan(r, explicit(topic, lists{{1, 2}})).Diagnostics.NoErrors(t)
-}
-
 // Three replicas of 3 MiB go to a broker with three imitated log directories, each of which has 4 MiB left.
 func TestReplicasFitOnSeveralVolumes(t *testing.T) {
 	b := newBench(t)
@@ -162,7 +141,10 @@ func TestReplicasFitOnSeveralVolumes(t *testing.T) {
 	separate, same := []int64{1 << 30, 2 << 30, 3 << 30}, []int64{1 << 30, 1 << 30, 1 << 30}
 	plan(separate, 0).NoErrors(t)
 	mentions(t, plan(separate, 5).One(t), "4.0 MiB of disk space left in /disk1", "fewest partitions")
-	mentions(t, plan(same, 0).One(t), "Broker 3 has 4.0 MiB of disk space left, and 9.2 MiB")
+
+	guessed := plan(same, 0)
+	guessed.NoErrors(t)
+	mentions(t, warned(t, guessed, "Copies may not fit on broker 3"), "/disk0 and /disk1 and /disk2", "may be one disk")
 }
 
 // The check internal_topic, for new partitions and for reassignments. Kafka creates the topic when

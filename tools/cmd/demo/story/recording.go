@@ -35,6 +35,8 @@ var (
 	svgTag  = regexp.MustCompile(`<[^>]*>`)
 	// expiry is the date of an entry for accept_risks, which depends on the day of the run.
 	expiry = regexp.MustCompile(`@\d{4}-\d\d-\d\d`)
+	// fill is the last column in the table of a balance, which depends on the disk of the machine.
+	fill = regexp.MustCompile(`(iB)\s+\d+ -> \d+\b`)
 )
 
 // CompareRecording returns an error if an animation shows other text than this output of the demo.
@@ -51,10 +53,10 @@ func CompareRecording(svg, transcript string) error {
 	return nil
 }
 
-// recordedWords returns the words of an animation, without dates.
+// recordedWords returns the words of an animation, without dates and without the fill of disks.
 func recordedWords(svg string) []string {
 	text := joinLines(strings.Join(recordedText(svg), "\n"))
-	return strings.Fields(expiry.ReplaceAllString(text, "@DATE"))
+	return strings.Fields(fill.ReplaceAllString(expiry.ReplaceAllString(text, "@DATE"), "$1 FILL"))
 }
 
 // recordedText returns the lines of text in an animation.

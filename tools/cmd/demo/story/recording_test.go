@@ -60,3 +60,15 @@ func TestCompareRecording(t *testing.T) {
 		t.Error("the recording of another text was accepted")
 	}
 }
+
+func TestRecordingLeavesOutTheFillOfDisks(t *testing.T) {
+	transcript := func(row string) string { return "\n== 4. " + stillStep + "\n\n" + row + "\n" }
+	svg := Recording(transcript("1  9 -> 7  6.0 MiB -> 4.0 MiB  0 -> 0"))
+
+	if err := CompareRecording(svg, transcript("1  9 -> 7  6.0 MiB -> 4.0 MiB  68 -> 68")); err != nil {
+		t.Error(err)
+	}
+	if err := CompareRecording(svg, transcript("1  9 -> 8  6.0 MiB -> 4.0 MiB  0 -> 0")); err == nil {
+		t.Error("the recording of other replicas was accepted")
+	}
+}
