@@ -44,6 +44,7 @@ func TestAccReleasedState(t *testing.T) {
 
 	moving := map[string][]string{
 		"8fab436": {"events"}, "76c035a": {"events", "orders"}, "c3d8f94": {"events", "orders"}, "0267cbb6": {"events", "orders"},
+		"8f2dee5c": {"events", "orders"},
 	}
 	for release, topics := range moving {
 		t.Log("The state of", release)
