@@ -35,7 +35,7 @@ type facts struct {
 
 // readFacts asks which brokers are alive, and some of them for their log directories, at the same time.
 // It asks for all replicas, because their number decides which directory gets a new one.
-func (l *loop) readFacts(ctx context.Context, brokers map[int32]bool, timeout time.Duration) facts {
+func readFacts(ctx context.Context, kafka Kafka, brokers map[int32]bool, listed Listed, timeout time.Duration) facts {
 	if len(brokers) == 0 {
 		return facts{}
 	}
@@ -44,8 +44,8 @@ func (l *loop) readFacts(ctx context.Context, brokers map[int32]bool, timeout ti
 
 	var registered []kafkaapi.Broker
 	var listing sync.WaitGroup
-	listing.Go(func() { registered = registeredBrokers(ctx, l.kafka) })
-	responses := l.kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), kafkaapi.EveryReplica())
+	listing.Go(func() { registered = registeredBrokers(ctx, kafka) })
+	responses := kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), kafkaapi.EveryReplica())
 	listing.Wait()
 
 	f := facts{
@@ -55,14 +55,17 @@ func (l *loop) readFacts(ctx context.Context, brokers map[int32]bool, timeout ti
 		health:  kafkaapi.NewHealth(registered, responses),
 		alive:   aliveOf(registered),
 		lapsed:  map[int32]bool{},
-		listed:  l.listed,
+		listed:  listed,
 	}
 	for id := range brokers {
 		_, isRead := f.disks[id]
-		f.lapsed[id] = !isRead && l.kafka.HasReportedSpace(id)
+		f.lapsed[id] = !isRead && kafka.HasReportedSpace(id)
 	}
 	return f
 }
+
+// isOlderThan reports whether log directories were read, and that was more than some time ago.
+func (f facts) isOlderThan(age time.Duration) bool { return len(f.asked) > 0 && time.Since(f.at) > age }
 
 // covers reports whether all of the brokers were asked.
 func (f facts) covers(brokers map[int32]bool) bool {
@@ -82,7 +85,12 @@ func (l *loop) brokersToAsk(candidates []*task) map[int32]bool {
 		if sameSet(t.From, t.To) {
 			continue
 		}
-		for _, id := range slices.Concat(t.seen.InSyncReplicas, t.needsSpaceOn()) {
+
+		holders := t.seen.InSyncReplicas
+		if len(t.seen.Replicas) == 0 {
+			holders = t.From // no poll has shown it yet
+		}
+		for _, id := range slices.Concat(holders, t.needsSpaceOn()) {
 			brokers[id] = true
 		}
 	}

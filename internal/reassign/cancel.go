@@ -33,7 +33,7 @@ func (l *loop) cancel(ctx context.Context, tasks []*task) {
 			brokers[id] = true
 		}
 	}
-	health := l.readFacts(ctx, brokers, cancelTimeout/5).health
+	health := readFacts(ctx, l.kafka, brokers, nil, cancelTimeout/5).health
 	l.readAgain(ctx, tasks)
 	for _, t := range tasks {
 		t.notCancelled = l.cannotCancel(t, health)

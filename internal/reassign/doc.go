@@ -6,6 +6,7 @@
 //
 //	executor.go   Executor and its API: Job, Outcome, Settings, errors
 //	loop.go       the executor's one goroutine: read, judge, submit, clean up
+//	prepare.go    the first reads for a new job, and the throttles that it takes over
 //	task.go       the reassignment of one partition, and when it is done
 //	submit.go     the steps of a submission: select, check, throttle, submit
 //	schedule.go   which reassignments may start now, by the limit of each broker

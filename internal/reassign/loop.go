@@ -8,11 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
 const (
@@ -129,6 +127,7 @@ func (l *loop) wait() {
 
 // runRound reads the topics of all jobs, and then takes the next step of each partition.
 func (l *loop) runRound(ctx, round context.Context) {
+	awaitFirstReads := l.startFirstReads(round)
 	now := l.read(round)
 	l.notBefore = now.Add(gatherTime)
 	l.measure(ctx, now)
@@ -139,7 +138,9 @@ func (l *loop) runRound(ctx, round context.Context) {
 		}
 	}
 	l.updateDetached(now)
-	f := l.prepare(round, ended)
+	first := awaitFirstReads()
+	l.prepare(round, first)
+	f := first.facts
 	if cancelled := l.end(ctx, round, ended); cancelled {
 		f = facts{} // replicas have left their directories
 	}
@@ -273,50 +274,6 @@ func (l *loop) updateDetached(now time.Time) {
 		}
 		return position != moving
 	})
-}
-
-// prepare takes over the throttles that earlier applies left on the topics of new jobs. At the same time, it
-// reads the facts for their first submission.
-func (l *loop) prepare(round context.Context, ended map[*activeJob]error) (f facts) {
-	var earlier []throttle.Earlier
-	var first []*task
-	for _, j := range l.jobs {
-		deleted := errors.Is(l.states[j.Topic].Err, kafkaapi.ErrUnknownTopic) // brokers may still have its rates
-		if j.prepared || j.Until != nil || j.CancelNow || j.OnlyWaits || j.seen.Name == "" && !deleted {
-			continue
-		}
-
-		j.prepared = true
-		earlier = append(earlier, throttle.Earlier{
-			Topic:   j.Topic,
-			Noted:   j.Throttle,
-			Resumes: (j.Creates || len(j.Moves) > 0) && !j.OnlyKnownRates,
-			Moves:   movesOf(j.tasks),
-			Moving:  func(p int32) bool { _, moves := j.seen.Moving[p]; return moves },
-		})
-		if _, ends := ended[j]; !ends {
-			first = append(first, j.in(waiting)...)
-		}
-	}
-	if len(earlier) == 0 {
-		return f
-	}
-
-	// New moves change the order of all that wait.
-	brokers := l.brokersToAsk(first)
-	if len(brokers) > 0 {
-		brokers, l.lacksTurns = l.brokersToAsk(l.tasksIn(waiting)), true
-	}
-	var reading sync.WaitGroup
-	reading.Go(func() { f = l.readFacts(round, brokers, readTimeout) })
-	l.warnings = append(l.warnings, l.throttler.TakeOver(round, earlier)...)
-	l.releasable = true
-	reading.Wait()
-
-	for _, t := range slices.Concat(first, l.inProgress()) {
-		t.measureSize(f.LogDirs)
-	}
-	return f
 }
 
 // end lets jobs return. It cancels the reassignments of those with CancelNow, or with Cancel after an

@@ -3,6 +3,7 @@
 package reassign
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,6 +25,32 @@ func TestSmallMoveReadsLogDirsOnceAndOnlyPausesBetweenPolls(t *testing.T) {
 		}
 		if took := time.Since(start); kafka.asked != 1 || kafka.described != 3 || took > 2*gatherTime+firstPoll {
 			t.Errorf("%d reads of log directories and %d polls in %s", kafka.asked, kafka.described, took)
+		}
+	})
+}
+
+// Each response takes a tenth of a second.
+func TestFirstSubmissionTakesOneRoundTrip(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const roundTrip = 100 * time.Millisecond
+		start, submitted := time.Now(), time.Duration(0)
+
+		kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: rest(1, 2), 2: rest(1, 3)})}
+		kafka.listing = func(int) error { <-time.After(roundTrip); return nil }
+		kafka.dirs = func(ctx context.Context, id int32) kafkaapi.BrokerLogDirs {
+			if id == 3 {
+				<-time.After(roundTrip)
+			}
+			return volumes(func() int64 { return 150 }, 100)(ctx, id)
+		}
+		kafka.answer = func(context.Context, map[int32][]int32) map[int32]error {
+			submitted = time.Since(start)
+			return nil
+		}
+
+		outcome, err := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: swap()})
+		if err != nil || len(outcome.Done) != 1 || submitted != gatherTime+roundTrip {
+			t.Errorf("%+v, %v, submitted after %s of simulated time", outcome, err, submitted)
 		}
 	})
 }

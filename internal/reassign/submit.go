@@ -21,7 +21,7 @@ func (l *loop) submit(round context.Context, f facts, polled time.Time) {
 	batch, f := l.next(round, f)
 	l.setThrottle(round, batch)
 	batch = slices.DeleteFunc(batch, func(t *task) bool { return t.stage != waiting || t.job.ctx.Err() != nil })
-	if len(batch) > 0 && time.Since(polled) > maxReadAge {
+	if len(batch) > 0 && (time.Since(polled) > maxReadAge || f.isOlderThan(maxReadAge)) {
 		batch, f = l.checkAgain(round, batch, f)
 	}
 	if len(batch) == 0 || round.Err() != nil {
@@ -59,7 +59,7 @@ func (l *loop) next(round context.Context, f facts) ([]*task, facts) {
 		judged = l.tasksIn(waiting)
 	}
 	if brokers := l.brokersToAsk(judged); !f.covers(brokers) {
-		f = l.readFacts(round, brokers, readTimeout)
+		f = readFacts(round, l.kafka, brokers, l.listed, readTimeout)
 	}
 	l.noteAlive(f.alive)
 	if l.lacksTurns {
@@ -89,8 +89,8 @@ func (l *loop) candidates(s slots) (tasks []*task) {
 // checkAgain reads the cluster once more, and returns the tasks of a batch that may still start. It is for a
 // round in which a slow broker has delayed the submission. The poll comes last, because it is quick.
 func (l *loop) checkAgain(round context.Context, batch []*task, f facts) ([]*task, facts) {
-	if time.Since(f.at) > maxReadAge {
-		f = l.readFacts(round, l.brokersToAsk(batch), readTimeout)
+	if f.isOlderThan(maxReadAge) {
+		f = readFacts(round, l.kafka, l.brokersToAsk(batch), l.listed, readTimeout)
 	}
 	l.readAgain(round, batch)
 

@@ -14,8 +14,9 @@ func noneMoves(int32) bool { return false }
 
 // next returns the Throttler of the next apply, which has taken over the throttles of a topic.
 func (b bench) next(bytesPerSecond int64, topic string, noted throttle.Rates, moving func(int32) bool) (*throttle.Throttler, []string) {
-	th := throttle.New(b.client(), bytesPerSecond)
-	return th, th.TakeOver(b.t.Context(), []throttle.Earlier{{Topic: topic, Moving: moving, Noted: noted}})
+	client := b.client()
+	th, throttled := throttle.New(client, bytesPerSecond), throttle.ReadThrottled(b.t.Context(), client, topic)
+	return th, th.TakeOver(b.t.Context(), throttled, []throttle.Earlier{{Topic: topic, Moving: moving, Noted: noted}})
 }
 
 // The throttle that a killed apply left is found by its entries and removed, with the rates that

@@ -100,7 +100,7 @@ func TestNotedRatesOutliveSeveralFailures(t *testing.T) {
 			t.Fatalf("Noted is %+v", noted)
 		}
 		run = throttle.New(client, 5*mega)
-		run.TakeOver(t.Context(), []throttle.Earlier{{Topic: topic, Moving: noneMoves, Noted: noted}})
+		run.TakeOver(t.Context(), throttle.ReadThrottled(t.Context(), client, topic), []throttle.Earlier{{Topic: topic, Moving: noneMoves, Noted: noted}})
 	}
 	b.must(rec.Heal(2))
 	b.quiet(run.Release(t.Context(), nil))

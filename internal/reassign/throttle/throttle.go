@@ -226,17 +226,24 @@ type Earlier struct {
 	Moves []Move
 }
 
+// Throttled has the throttled replicas of topics, as TakeOver needs them.
+type Throttled struct{ lists map[string]foundLists }
+
+// ReadThrottled reads the throttled replicas of topics with one request.
+func ReadThrottled(ctx context.Context, kafka Kafka, topics ...string) Throttled {
+	return Throttled{readLists(ctx, kafka, topics, nil)}
+}
+
 // TakeOver finds the throttles that earlier applies left on topics and on the brokers that their
 // entries name, for Release to remove: entries of partitions that are not being moved, and rates
 // that were noted, equal the configured one, or belong to an apply that is resumed. Warnings name the other rates of these brokers, which
-// stay. If nothing is left, that takes one request for all topics.
-func (t *Throttler) TakeOver(ctx context.Context, all []Earlier) (warnings []string) {
-	names, noted, resumed := make([]string, 0, len(all)), Rates{}, map[int32]bool{}
+// stay. If nothing is left, that takes no request. throttled must have all the topics.
+func (t *Throttler) TakeOver(ctx context.Context, throttled Throttled, all []Earlier) (warnings []string) {
+	found, noted, resumed := throttled.lists, Rates{}, map[int32]bool{}
 	var moves []Move
 	for _, e := range all {
-		names, moves = append(names, e.Topic), append(moves, e.Moves...)
+		moves = append(moves, e.Moves...)
 	}
-	found := readLists(ctx, t.kafka, names, nil)
 	for _, e := range all {
 		on, err := t.topic(e.Topic), found[e.Topic].err
 		isHidden := errors.Is(err, kafkaapi.ErrNotAuthorized)
