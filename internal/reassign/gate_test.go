@@ -125,18 +125,23 @@ func TestWhichEqualDirectoriesMayBeSeparateDisks(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, second int64
 		isGuessed     bool
+		capacity      int64
 	}{
-		"both are empty":            {0, 0, true},
-		"one has replicas":          {60, 0, false},
-		"the replicas explain 60":   {30, 30, false},
-		"each has nearly all of 60": {59, 59, true},
-		"unequal and compressed":    {80, 40, false},
+		"both are empty":            {0, 0, true, 1000},
+		"one has replicas":          {60, 0, false, 1000},
+		"the replicas explain 60":   {30, 30, false, 1000},
+		"each has nearly all of 60": {59, 59, true, 2000},
+		"unequal and compressed":    {80, 40, false, 1000},
 	} {
-		dirs := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{
+		reported := []kafkaapi.LogDir{
 			{Path: "/a", TotalBytes: 1000, UsableBytes: 940, OtherBytes: c.first},
 			{Path: "/b", TotalBytes: 1000, UsableBytes: 940, OtherBytes: c.second},
-		}}})
+		}
+		if got := Capacity(reported); got != c.capacity {
+			t.Errorf("%s: the capacity is %d, want %d", name, got, c.capacity)
+		}
 
+		dirs := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: reported}})
 		isSplit := len(dirs.IfSeparate().disks[1].volumes) == 2
 		if dirs.IsGuessed(1) != c.isGuessed || isSplit != c.isGuessed || len(dirs.disks[1].volumes) != 1 {
 			t.Errorf("%s: guessed %t, split %t, with the volumes %v", name, dirs.IsGuessed(1), isSplit, dirs.disks[1].volumes)

@@ -49,7 +49,7 @@ type volume struct {
 	dirs        []string
 	// isOpen: one of its directories is not cordoned.
 	isOpen bool
-	// mayBeSeveral: nothing shows that its directories share a disk, except that they report the same sizes.
+	// mayBeSeveral: its directories can be equal disks, because they are empty or exceed its use.
 	mayBeSeveral bool
 }
 
@@ -98,8 +98,8 @@ func diskOf(reported []kafkaapi.LogDir) disk {
 	}
 
 	d := newDisk(dirs, volume.holds)
-	for i := range d.volumes {
-		d.volumes[i].mayBeSeveral = d.mayBeSeveral(i)
+	for i, v := range d.volumes {
+		d.volumes[i].mayBeSeveral = len(v.dirs) > 1 && (slices.Max(d.sizesOn(i)) <= v.noise() || d.exceedsUse(i))
 	}
 	return d
 }
@@ -135,22 +135,21 @@ func (v volume) holds(dir logDir) bool {
 	return v.total >= 0 && v.total == dir.TotalBytes && difference <= v.noise()
 }
 
-// mayBeSeveral reports whether the directories of a volume can be equal disks: they are empty, or their replicas
-// together have more bytes than the volume uses. Only a file system that compresses shows the latter for one disk.
-func (d disk) mayBeSeveral(volume int) bool {
-	v := d.volumes[volume]
-	if len(v.dirs) < 2 {
-		return false
-	}
-
-	var sizes []int64
+// sizesOn returns the bytes of the replicas in each directory of a volume.
+func (d disk) sizesOn(volume int) (sizes []int64) {
 	for _, dir := range d.dirs {
 		if dir.volume == volume {
 			sizes = append(sizes, dir.Size())
 		}
 	}
-	areAlike := slices.Max(sizes)-slices.Min(sizes) <= v.noise()
-	return slices.Max(sizes) <= v.noise() || areAlike && sum(sizes) > v.total-v.free
+	return sizes
+}
+
+// exceedsUse reports whether the directories of a volume have equally many bytes, and together more than the volume uses.
+// Equal disks show that. One disk does only if its file system compresses.
+func (d disk) exceedsUse(volume int) bool {
+	v, sizes := d.volumes[volume], d.sizesOn(volume)
+	return slices.Max(sizes)-slices.Min(sizes) <= v.noise() && sum(sizes) > v.total-v.free
 }
 
 // IsGuessed reports whether IfSeparate gives a broker more volumes.
@@ -193,10 +192,14 @@ func (d disk) unexplained() (bytes int64) {
 	return bytes
 }
 
-// Capacity returns the bytes of the volumes that online directories are on, each counted once.
+// Capacity returns the bytes of the volumes that online directories are on, each counted once. Equal disks that happen
+// to hold equal replicas all count. Otherwise a move could shrink the share of its target, and be undone by the next plan.
 func Capacity(dirs []kafkaapi.LogDir) (bytes int64) {
-	for _, v := range diskOf(dirs).volumes {
-		bytes += v.total
+	d := diskOf(dirs)
+	for i, v := range d.volumes {
+		if bytes += v.total; v.mayBeSeveral && d.exceedsUse(i) {
+			bytes += v.total * int64(len(v.dirs)-1)
+		}
 	}
 	return bytes
 }
