@@ -230,6 +230,7 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 	}
 
 	switch {
+	case time.Since(a.began) >= applyTimeout && slices.ContainsFunc(c.partitions, c.isSlowlyEmptiedByOthers):
 	case time.Since(a.began) >= applyTimeout:
 		c.violate("an apply ends", failure)
 	case a.isOverfilled:
@@ -251,6 +252,12 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 	if a.isSteady && len(said.Errors()) == 0 {
 		c.checkDemoted()
 	}
+}
+
+// isSlowlyEmptiedByOthers reports whether another tool moves a partition off a broker to empty, with a throttle just above
+// the rate of its producers. Such a copy has not stalled, so the apply waits for it until its timeout.
+func (c *cluster) isSlowlyEmptiedByOthers(p *partition) bool {
+	return p.move != nil && p.move.foreign && !c.isOptional(p) && p.move.rate > p.written && p.written > 0
 }
 
 // sharesVolume reports whether a broker has several directories on one volume.

@@ -43,7 +43,8 @@ func readTraffic(ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescri
 }
 
 // withTraffic returns the same work with the moves and leaders that also even out the write rates. It returns the
-// work as it is if those would exceed the bytes that are left, or be stopped: no error may depend on a rate.
+// work as it is if those do not fit on the disks, would exceed the bytes that are left, or be stopped: neither an error
+// nor the progress of the apply may depend on a rate.
 func (a *applying) withTraffic(ctx context.Context, w *work) *work {
 	if w.bytesToCopy() == 0 || w.options.Scope != placement.Everything {
 		return w
@@ -58,7 +59,10 @@ func (a *applying) withTraffic(ctx context.Context, w *work) *work {
 	g := w.goal
 	g.traffic = a.traffic
 	rated, err := decide(w.cluster, g, w.rates)
-	if err != nil || rated.bytesToCopy() > min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied || a.obstacles(ctx, rated).HasError() {
+	if err != nil || rated.hasDropped || rated.bytesToCopy() == 0 {
+		return w
+	}
+	if rated.bytesToCopy() > min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied || a.obstacles(ctx, rated).HasError() {
 		return w
 	}
 	return rated
