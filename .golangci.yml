@@ -234,9 +234,11 @@ linters:
             - github.com/kafka-layout/terraform-provider-kafka/internal/poll
             - github.com/kafka-layout/terraform-provider-kafka/internal/display
             - github.com/kafka-layout/terraform-provider-kafka/internal/inputfile
+            - github.com/kafka-layout/terraform-provider-kafka/internal/configset
+            - github.com/kafka-layout/terraform-provider-kafka/internal/history
           deny:
             - pkg: github.com/kafka-layout/terraform-provider-kafka
-              desc: kafkaapi is the bottom layer
+              desc: only helpers and pure packages are below kafkaapi
         kafkaapi-tests:
           files: ["**/internal/kafkaapi/**"]
           deny:
