@@ -254,10 +254,10 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 	}
 }
 
-// isSlowlyEmptiedByOthers reports whether another tool moves a partition off a broker to empty, with a throttle just above
-// the rate of its producers. Such a copy has not stalled, so the apply waits for it until its timeout.
+// isSlowlyEmptiedByOthers reports whether another tool moves a partition off a broker to empty, with a low throttle that still
+// outruns its producers. Such a copy has not stalled, so the apply waits for it until its timeout.
 func (c *cluster) isSlowlyEmptiedByOthers(p *partition) bool {
-	return p.move != nil && p.move.foreign && !c.isOptional(p) && p.move.rate > p.written && p.written > 0
+	return p.move != nil && p.move.foreign && !c.isOptional(p) && p.move.rate > p.written
 }
 
 // sharesVolume reports whether a broker has several directories on one volume.
