@@ -136,7 +136,7 @@ func (c *claim) leave(path string) {
 	}
 }
 
-// end adds the space of the replicas that a move removes, as a reading will show it after the move. Only replays do that.
+// end adds the space of the replicas that a move removes. A reading shows it after the move. Only replays do that.
 func (g *gate) end(t Transfer) {
 	for _, id := range t.Removing() {
 		if c, r := g.claim(id), t.on(id); c.dirOf(r) >= 0 {

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// TopicPart is the configs or the replicas of a topic, as a resource has them in its state and goes on to declare them.
+// TopicPart is the configs or the replicas of a topic that a resource has in its state and goes on to declare them.
 type TopicPart struct {
 	Topic string
 	risk.Part

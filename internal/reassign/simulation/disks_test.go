@@ -63,7 +63,7 @@ func (c *cluster) createLog(p *partition, id int32) {
 }
 
 // removeLog takes a replica out of its directory at once. Its bytes become free later. A broker that is down keeps them
-// for good, as a stray log.
+// for good in a stray log.
 func (c *cluster) removeLog(p *partition, id int32) {
 	r := p.logs[id]
 	if r == nil {

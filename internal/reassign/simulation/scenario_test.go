@@ -165,7 +165,7 @@ func (c *cluster) crashBroker(d dice, when time.Time) {
 	c.stop(d, b, fenced)
 }
 
-// pauseBroker freezes a broker, as a long garbage collection does.
+// pauseBroker freezes a broker like a long garbage collection.
 func (c *cluster) pauseBroker(d dice, when time.Time) {
 	b, until := oneOf(d, c.brokers...), when.Add(d.seconds(5, 40))
 	c.silence(b, when, until)

@@ -13,7 +13,7 @@ import (
 
 const minutesPerDay = 24 * 60
 
-// day has the traffic of a topic in each of the last minutes, the latest first, as a multiple of its mean
+// day has the traffic of a topic in each of the last minutes (the latest first) as a multiple of its mean
 // rate. Before that day, the topic got its mean rate.
 type day [minutesPerDay]float64
 
