@@ -11,16 +11,31 @@ terraform {
 provider "kafka" {
   bootstrap_servers = ["kafka-1.example.com:9092", "kafka-2.example.com:9092"]
 
-  # Plan and apply fail on any other cluster.
-  cluster_id = "5L6g3nShT-eMCtK--X86sw"
+  reassignment = {
+    throttle_bytes_per_second = 52428800 # copy replicas at up to 50 MiB/s per broker
+  }
 }
 
-resource "kafka_topic" "orders" {
-  name               = "orders"
-  partitions         = 12
-  replication_factor = 3
+# All configs of an existing topic.
+resource "kafka_topic_config" "orders" {
+  topic = "orders"
 
   config = {
     "max.message.bytes" = "2097152" # 2 MiB
   }
+}
+
+# The defaults of all brokers. They change without a restart.
+resource "kafka_broker_config" "default" {
+  cluster_default = true
+
+  config = {
+    "log.retention.ms" = "1209600000" # 14 days
+  }
+}
+
+# The replicas of an existing topic. The provider chooses the brokers.
+resource "kafka_topic_assignment" "payments" {
+  topic              = "payments"
+  replication_factor = 3
 }
