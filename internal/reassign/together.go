@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"sync"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
 // Planned has the moves of the resources of one plan. The zero value is empty, and it is safe for concurrent use.
@@ -25,6 +27,8 @@ type demand struct {
 	sizes []int64
 	// leaving has the path of the directory of each replica that it removes.
 	leaving []string
+	// running are the reassignments in progress, without those that the resource cancels.
+	running []Transfer
 }
 
 // demandsOf returns the demands of the moves of a resource, by broker.
@@ -89,16 +93,33 @@ func (all *Planned) Add(name string, p Preview) (verdict Together) {
 			all.demands[id] = map[string]demand{}
 		}
 
-		if all.demands[id][name] = demands[id]; len(all.demands[id]) > 1 {
-			verdict.judge(id, all.demands[id], p)
+		d := demands[id]
+		d.running = p.running
+		if all.demands[id][name] = d; len(all.demands[id]) > 1 {
+			verdict.judge(id, all.demands[id], p.dirs)
 		}
 	}
 	return verdict
 }
 
-// judge adds the verdict on a broker. The preview has the reading.
-func (v *Together) judge(broker int32, demands map[string]demand, p Preview) {
-	certain, guessed := newGate(p.dirs, p.running), newGate(p.dirs.IfSeparate(), p.running)
+// runningOf returns each reassignment in progress once. One that a resource cancels counts, because another resource
+// may be applied before that.
+func runningOf(demands map[string]demand) (running []Transfer) {
+	isListed := map[kafkaapi.Replica]bool{}
+	for _, name := range slices.Sorted(maps.Keys(demands)) {
+		for _, t := range demands[name].running {
+			if !isListed[partitionOf(t.Move)] {
+				isListed[partitionOf(t.Move)], running = true, append(running, t)
+			}
+		}
+	}
+	return running
+}
+
+// judge adds the verdict on a broker.
+func (v *Together) judge(broker int32, demands map[string]demand, dirs LogDirs) {
+	running := runningOf(demands)
+	certain, guessed := newGate(dirs, running), newGate(dirs.IfSeparate(), running)
 	var sizes []int64
 	var names []string
 	for name, d := range demands {

@@ -76,6 +76,26 @@ func TestResourcesAreJudgedForEachDirectoryInEveryOrder(t *testing.T) {
 	}
 }
 
+// Broker 2 has 1000 bytes left. One resource cancels a copy of 500 bytes to it, which may happen last.
+func TestCancelledCopyCountsInEveryOrder(t *testing.T) {
+	reading := LogDirsOf([]kafkaapi.BrokerLogDirs{onVolume(2, 1000, nil)})
+	running := []Transfer{{Move: Move{Topic: "cancels", From: []int32{1}, To: []int32{2}, InFlight: true}, Size: 500}}
+	copies := disks{}.moving(1, 2, UpToFull, 300).transfers
+	previews := map[string]Preview{
+		"cancels": NewPreview(copies, nil, reading, nil),
+		"other":   NewPreview(copies, running, reading, nil),
+	}
+
+	for _, order := range [][]string{{"cancels", "other"}, {"other", "cancels"}} {
+		var planned Planned
+		planned.Add(order[0], previews[order[0]])
+
+		if verdict := planned.Add(order[1], previews[order[1]]); len(verdict.Full) != 1 || verdict.Full[0].total != 1100 {
+			t.Errorf("In the order %v: %+v", order, verdict)
+		}
+	}
+}
+
 // Terraform can plan any part of the resources first, and an error cannot be taken back.
 func TestFurtherCopyNeverLowersTheNeed(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
