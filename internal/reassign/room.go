@@ -190,13 +190,13 @@ func (t *task) isCopyingTo(broker int32) bool {
 // DiskWarning is about a copy that has started although it may fill a disk.
 type DiskWarning struct{ Summary, Detail string }
 
-// warnOfDisks warns of copies that start without a reading of their broker, or that pass FillLimit. It names a
-// broker once in an apply.
+// warnOfDisks warns of copies that start without a reading of their broker or of their size, or that pass FillLimit. It
+// names a broker once in an apply.
 func (l *loop) warnOfDisks(starting []*task, f facts) {
 	g := l.newGate(f.IfSeparate(), f.listed)
 	for _, t := range starting {
 		for _, id := range t.needsSpaceOn() {
-			if warning := g.warningFor(id, max(t.size, 0)); warning != nil && !l.warnedOf[id] {
+			if warning := g.warningFor(id, t.transfer()); warning != nil && !l.warnedOf[id] {
 				l.warnedOf[id], t.job.diskWarnings = true, append(t.job.diskWarnings, *warning)
 			}
 		}
@@ -204,15 +204,23 @@ func (l *loop) warnOfDisks(starting []*task, f facts) {
 }
 
 // warningFor returns the warning about a copy to a broker, or nil.
-func (g *gate) warningFor(broker int32, size int64) *DiskWarning {
+func (g *gate) warningFor(broker int32, t Transfer) *DiskWarning {
+	notChecked := fmt.Sprintf("Disk space of broker %d was not checked", broker)
 	if _, isRead := g.dirs.disks[broker]; !isRead {
 		return &DiskWarning{
-			Summary: fmt.Sprintf("Disk space of broker %d was not checked", broker),
+			Summary: notChecked,
 			Detail: fmt.Sprintf("Broker %d has not reported its free disk space, so the provider has started copies to it without "+
 				"knowing that they fit. Kafka reports it since version 3.3. Watch the disks of this broker.", broker),
 		}
 	}
-	if over := g.shortage(broker, UpToLimit, size); over != nil {
+	if t.Size < 0 {
+		return &DiskWarning{
+			Summary: notChecked,
+			Detail: fmt.Sprintf("Partition %d of topic %q has no leader, so its size is unknown. The provider has started its copy to "+
+				"broker %d without knowing that it fits. Watch the disks of this broker.", t.Partition, t.Topic, broker),
+		}
+	}
+	if over := g.shortage(broker, UpToLimit, t.Size); over != nil {
 		return &DiskWarning{Summary: over.OverfillSummary(), Detail: over.OverfillText() + " Free disk space there."}
 	}
 	return nil

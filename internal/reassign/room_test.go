@@ -76,6 +76,20 @@ func TestCopyNeedsANewReading(t *testing.T) {
 	}
 }
 
+// The user skips the check of health. The copy begins when a former replica comes back.
+func TestCopyOfAPartitionWithoutALeaderGetsAWarning(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &scripted{}
+		untilSubmitted(kafka, swap()[0], func() kafkaapi.TopicState { return assignmentOf([]int32{1, 2}, nil, -1, nil) })
+		kafka.dirs = func(_ context.Context, id int32) kafkaapi.BrokerLogDirs { return onVolume(id, 500, nil) }
+
+		o, err := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: swap(), AnyHealth: true})
+		if err != nil || len(o.Done) != 1 || !strings.Contains(saidBy(o), `Partition 0 of topic "orders" has no leader`) {
+			t.Errorf("%+v, %v", o, err)
+		}
+	})
+}
+
 // saidBy returns the warnings about disks and the rejections of an outcome.
 func saidBy(o Outcome) (text string) {
 	if len(o.Rejected) > 0 {
