@@ -170,8 +170,7 @@ func (a *applying) await(ctx context.Context, jobs []reassign.Job) {
 
 	var results outcomes
 	for i, started := range a.run.Executor.Start(ctx, jobs...) {
-		result, err := started.Wait()
-		results = append(results, outcome{Outcome: result, job: jobs[i], err: err})
+		results = append(results, awaitOutcome(jobs[i], started))
 	}
 	a.diags.Append(results.diagnostics()...)
 }
@@ -199,8 +198,7 @@ func (a *applying) runJobs(ctx context.Context, jobs []reassign.Job) outcomes {
 	for i, started := range a.run.Executor.Start(ctx, jobs...) {
 		running.Go(func() {
 			defer unlocks[i]()
-			result, err := started.Wait()
-			results[i] = outcome{Outcome: result, job: jobs[i], err: err}
+			results[i] = awaitOutcome(jobs[i], started)
 		})
 	}
 	running.Wait()

@@ -99,8 +99,11 @@ func (p *partition) isThrottled() bool {
 func (p *partition) isHealthy(id int32) bool { return !slices.Contains(p.unhealthy, id) }
 
 // isOn reports whether one of the brokers has a replica of the partition, or is getting one.
-func (p *partition) isOn(ids []int32) bool {
-	return slices.ContainsFunc(p.target, func(id int32) bool { return slices.Contains(ids, id) })
+func (p *partition) isOn(ids []int32) bool { return hasAny(p.target, ids) }
+
+// hasAny reports whether replicas are on one of the brokers.
+func hasAny(replicas, ids []int32) bool {
+	return slices.ContainsFunc(replicas, func(id int32) bool { return slices.Contains(ids, id) })
 }
 
 func newCluster(r reading, keep configset.Globs) *cluster {

@@ -27,6 +27,12 @@ type outcome struct {
 	err error
 }
 
+// awaitOutcome waits until the executor has ended a job.
+func awaitOutcome(job reassign.Job, started reassign.Started) outcome {
+	result, err := started.Wait()
+	return outcome{Outcome: result, job: job, err: err}
+}
+
 // notStarted returns the outcome of a job that the executor never got.
 func notStarted(job reassign.Job, err error) outcome {
 	o := outcome{Outcome: reassign.Outcome{Throttle: job.Throttle}, job: job, err: err}

@@ -87,8 +87,7 @@ func (w *work) follows(p *partition) bool {
 		return false
 	}
 
-	removing := placement.Added(p.target, p.former)
-	return len(placement.Added(w.goal.toEmpty, removing)) < len(removing) && w.canEnd(p)
+	return hasAny(placement.Added(p.target, p.former), w.goal.toEmpty) && w.canEnd(p)
 }
 
 // waitJobs returns a job of the executor for each topic with reassignments to follow.
