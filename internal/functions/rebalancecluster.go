@@ -23,8 +23,8 @@ var rebalanceCluster = pureFunction{
 		MarkdownDescription: "Returns the assignment of each topic, with bytes and preferred leaders that are even over the brokers. " +
 			"Use it if you want to review exact lists. The resource `kafka_cluster_balance` has the same planner, and also knows " +
 			"which replicas are healthy. See [Balance a cluster](../guides/balance-a-cluster.md).\n\n" +
-			"If the bytes and the leaders of each broker are within `tolerance` of its share, no replica moves, so topics can " +
-			"grow without a change in each plan. Otherwise, replicas move from full brokers to empty ones. Brokers copy about as " +
+			"If the bytes and the leaders of each broker are within `tolerance` of its share, no replica moves to even them out, " +
+			"so topics can grow without a change in each plan. Otherwise, replicas move from full brokers to empty ones. Brokers copy about as " +
 			"much data as the full ones store above their share. They copy more if they have to exchange large replicas for small " +
 			"ones, which keeps the numbers of replicas even. If racks, the options or large partitions prevent a result within " +
 			"`tolerance`, replicas move only if the load of a broker changes by more than `tolerance`.\n\n" +

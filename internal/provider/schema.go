@@ -97,7 +97,8 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(riskValidator)},
 				MarkdownDescription: "Risks that fail the plan instead of causing a warning: `data_loss`, `unread_data_loss`, " +
 					"`outage`, `lockout` and `key_order`. `data_loss` includes `unread_data_loss`. The plan also fails if it " +
-					"cannot check one of these risks. While the value is unknown, all risks fail. Default: none. " +
+					"cannot check one of these risks, except for the checks that the guide \"Stop harmful changes\" lists. " +
+					"While the value is unknown, all risks fail. Default: none. " +
 					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas.",
 			},
 			attrAcceptRisks: schema.SetAttribute{
@@ -283,14 +284,15 @@ func reassignmentAttribute() schema.SingleNestedAttribute {
 				Validators: []validator.Int64{int64validator.AtLeast(1)},
 				MarkdownDescription: "Maximum rate at which each broker receives, and sends, the replicas that move. For example, `52428800` is " +
 					"50 MiB/s. Choose a higher rate than producers write to these partitions, or the copies never catch up. " +
+					"A broker on which another tool has set a rate keeps that rate. " +
 					"Default: no throttle. Environment variable: `KAFKA_REASSIGNMENT_THROTTLE_BYTES_PER_SECOND`.",
 			},
 			attrMaxMovesPerBroker: schema.Int64Attribute{
 				Optional:   true,
 				Validators: []validator.Int64{int64validator.Between(1, maxMovesPerBroker)},
 				MarkdownDescription: "Maximum number of replicas that are copied to, copied from or removed from one broker at the same time, " +
-					"over all topics. Topics with `wait_for_completion = false` ignore this limit: all their replicas start to " +
-					"move at once. A partition that needs more moves than this starts when its brokers are idle. " +
+					"over all topics. Topics with `wait_for_completion = false` ignore this limit. " +
+					"A partition that needs more moves than this starts when its brokers are idle. " +
 					"A stalled reassignment counts as long as it copies data. Reassignments of other tools do not count. " +
 					"Default: `5`. Environment variable: `KAFKA_REASSIGNMENT_MAX_MOVES_PER_BROKER`.",
 			},

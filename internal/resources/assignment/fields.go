@@ -93,9 +93,9 @@ func Attributes() map[string]schema.Attribute {
 			Optional: true,
 			Computed: true,
 			Default:  booldefault.StaticBool(true),
-			MarkdownDescription: "Whether to wait until all replicas are copied. With `false`, apply starts to move all replicas at once, " +
-				"regardless of `max_moves_per_broker`, and returns when Kafka accepts the request. A later apply then " +
-				"elects the preferred leaders. Default: `true`.",
+			MarkdownDescription: "Whether to wait until all replicas are copied. With `false`, apply ignores `max_moves_per_broker`, " +
+				"and returns when all copies have started. A copy still waits for disk space and for unhealthy replicas. " +
+				"A later apply then elects the preferred leaders. Default: `true`.",
 		},
 		"elect_preferred_leaders": schema.BoolAttribute{
 			Optional:            true,
@@ -107,7 +107,8 @@ func Attributes() map[string]schema.Attribute {
 		"reassignment_pending": schema.BoolAttribute{
 			Computed: true,
 			MarkdownDescription: "Whether steps of an earlier apply are pending: a running reassignment, throttle configs that are no longer " +
-				"needed, or a leader election. The plan then shows `true -> false`, and the next apply completes them.",
+				"needed, or a leader election. The plan then shows `true -> false`, and the next apply completes them. " +
+				"With `wait_for_completion = false`, the plan shows that only after the reassignment has ended.",
 		},
 	}
 }
@@ -142,7 +143,7 @@ func interruptionAttribute() schema.Attribute {
 		Validators: []validator.String{stringvalidator.OneOf(string(reassign.Continue), string(reassign.Cancel))},
 		MarkdownDescription: "Handling of running reassignments when apply is interrupted, times out or makes no progress. `continue`: " +
 			"they continue in Kafka, and the next apply waits for them. `cancel`: they are cancelled, and the previous " +
-			"replicas are restored. Default: `continue`.",
+			"replicas are restored, unless that would cost a partition a healthy copy. Default: `continue`.",
 	}
 }
 
