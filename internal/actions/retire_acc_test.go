@@ -4,7 +4,6 @@ package actions_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -74,14 +73,14 @@ func TestAccRetireABroker(t *testing.T) {
 	}
 	h.ExpectConfigs(acctest.Broker(3), map[string]string{"cordoned.log.dirs": "*"})
 
-	h.stopBroker(3)
+	h.Cluster.TakeDown(h.t, 3)
 	terraform(apply+" -invoke=action.kafka_unregister_broker.retired", empty, cordon, unregister).
 		Succeeds().Says("Unregistered broker 3")
 	terraform(apply, balance).Succeeds()
 	terraform(plan, balance).Exits(cli.NoChanges)
 	stopClients()
 
-	h.stopBroker(4)
+	h.Cluster.TakeDown(h.t, 4)
 	h.expectNotUnregistered(4, "Broker 4 has", "orders-")
 	found := status.expectAgreement(throttles{})
 	if len(found.Brokers) != 3 || found.Brokers[2].ID != 4 || found.Brokers[2].State != "down" || len(found.UnderReplicated) == 0 {
@@ -100,13 +99,6 @@ func guideBlocks(t *testing.T) (cordon, empty, prove, unregister string) {
 		t.Fatalf("The guide has %d blocks: %v", len(blocks), err)
 	}
 	return blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1]
-}
-
-func (h harness) stopBroker(id int) {
-	h.t.Helper()
-	if err := errors.Join(h.Cluster.Stop(h.t.Context(), id), h.Cluster.WaitBrokers(h.t.Context())); err != nil {
-		h.t.Fatal(err)
-	}
 }
 
 // watchThrottledMove follows a reassignment that lasts until the test raises its rate.
@@ -145,11 +137,14 @@ func watchThrottledMove(h harness, status statusCommand) {
 	h.Cluster.DeleteTopic(h.t, topic)
 }
 
+// followsMoves lets a client find a new leader soon.
+var followsMoves = kgo.MetadataMinAge(100 * time.Millisecond)
+
 // startClients starts a producer with acks=all and a consumer in a group. The returned function stops them. It
 // fails the test unless this consumer and a new one get every acknowledged record.
 func startClients(h harness, topic string) (stop func()) {
 	expectConsumed := startConsumer(h, topic, kgo.ConsumerGroup("billing"))
-	producer := h.newClient(kgo.RequiredAcks(kgo.AllISRAcks()))
+	producer := h.Cluster.Client(h.t, followsMoves, kgo.RequiredAcks(kgo.AllISRAcks()))
 
 	ctx, cancel := context.WithCancel(h.t.Context())
 	acknowledged := 0
@@ -176,7 +171,7 @@ func startClients(h harness, topic string) (stop func()) {
 
 // startConsumer reads a topic from its start. The returned function waits for the keys 0 to n-1, and stops.
 func startConsumer(h harness, topic string, options ...kgo.Opt) (expect func(n int)) {
-	consumer := h.newClient(append(options, kgo.ConsumeTopics(topic))...)
+	consumer := h.Cluster.Client(h.t, append(options, followsMoves, kgo.ConsumeTopics(topic))...)
 	ctx, cancel := context.WithCancel(h.t.Context())
 	var keys sync.Map
 	go func() {
@@ -197,14 +192,4 @@ func startConsumer(h harness, topic string, options ...kgo.Opt) (expect func(n i
 			return nil
 		})
 	}
-}
-
-func (h harness) newClient(options ...kgo.Opt) *kgo.Client {
-	h.t.Helper()
-	client, err := h.Cluster.NewClient(append(options, kgo.MetadataMinAge(100*time.Millisecond))...)
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	h.t.Cleanup(client.Close)
-	return client
 }

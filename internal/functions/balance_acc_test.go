@@ -5,7 +5,6 @@ package functions_test
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -184,9 +183,7 @@ func TestAccBalanceModule(t *testing.T) {
 	restored := readLoads(t, client)
 	expectEven(t, "leaders", restored.leaders[:])
 
-	if err := errors.Join(cluster.Stop(t.Context(), 5), cluster.WaitBrokers(t.Context())); err != nil {
-		t.Fatal(err)
-	}
+	cluster.TakeDown(t, 5)
 	w.Run("-chdir=balance", "plan", "-detailed-exitcode").Exits(cli.NoChanges)
 	cluster.Repair(t, 5)
 

@@ -64,11 +64,7 @@ func TestMembersOfEachProtocolCountWithoutACommit(t *testing.T) {
 		{kgo.ConsumerGroup(topic + "classic-streams"), kgo.DisableAutoCommit(), kgo.Balancers(streamsBalancer{kgo.RangeBalancer()})},
 		{kgo.ShareGroup(topic + "share")},
 	} {
-		consumer, err := cluster.NewClient(append(options, kgo.ConsumeTopics(topic))...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(consumer.Close)
+		cluster.Client(t, append(options, kgo.ConsumeTopics(topic))...)
 	}
 
 	var problem error

@@ -169,12 +169,7 @@ func TestReassignmentToABrokerThatIsDown(t *testing.T) {
 	cluster := testbed.Own(t, testbed.Options{})
 	client := plainClient(t, Options{BootstrapServers: cluster.BootstrapServers()})
 	topic := placed(ctx, t, client, cluster, [][]int32{{1, 2}, {3, 1}})
-	if err := cluster.Stop(ctx, 3); err != nil {
-		t.Fatal(err)
-	}
-	if err := cluster.WaitBrokers(ctx); err != nil {
-		t.Fatal(err)
-	}
+	cluster.TakeDown(t, 3)
 	brokers, complete, err := client.RegisteredBrokers(ctx)
 	if err != nil || !complete || len(brokers) != 3 || brokers[1].Fenced || !brokers[2].Fenced || brokers[2].Rack == "" {
 		t.Errorf("got %+v, %v", brokers, err)

@@ -4,7 +4,6 @@ package compat
 
 import (
 	"context"
-	"errors"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -20,14 +19,6 @@ func countsOf(h *harness, request testbed.Request) (partitions int32, replicas i
 		h.Fatalf("Not a CreateTopics for one topic: %s", request)
 	}
 	return body.Topics[0].NumPartitions, body.Topics[0].ReplicationFactor
-}
-
-// stop stops a broker and returns when the other brokers have noticed.
-func (h *harness) stop(id int) {
-	h.Helper()
-	if err := errors.Join(h.Cluster.Stop(h.Context(), id), h.Cluster.WaitBrokers(h.Context())); err != nil {
-		h.Fatal(err)
-	}
 }
 
 // restart starts a broker again. It also runs at the end of a test.

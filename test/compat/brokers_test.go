@@ -403,7 +403,7 @@ func brokerDown(h *harness) {
 	mine, other := h.Resource(brokerType), h.Resource(brokerType)
 	config := ofBroker(3, configs{"log.segment.delete.delay.ms": "222222222"})
 	h.Apply(mine, config)
-	h.stop(3)
+	h.Cluster.TakeDown(h.T, 3)
 	defer h.restart(3)
 	h.Apply(other, ofDefault(configs{"log.flush.interval.ms": "9000"}))
 	h.Walk().Refresh(mine).OneWarning(h).Expect(h, "broker 3")
@@ -445,6 +445,6 @@ func (h *harness) gone() (*acctest.Resource, values) {
 	h.Helper()
 	mine, config := h.Resource(brokerType), ofBroker(3, configs{"log.segment.delete.delay.ms": "222222222"})
 	h.Apply(mine, config)
-	h.stop(3)
+	h.Cluster.TakeDown(h.T, 3)
 	return mine, config
 }

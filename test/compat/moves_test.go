@@ -73,7 +73,7 @@ func movesAreRejected(h *harness) {
 }
 
 func withStoppedBroker(h *harness) {
-	keepsHealthyReplicas(h, "broker 3 is down", func() { h.stop(3) })
+	keepsHealthyReplicas(h, "broker 3 is down", func() { h.Cluster.TakeDown(h.T, 3) })
 }
 
 func withReplicaOutOfSync(h *harness) {
@@ -117,7 +117,7 @@ func planKnowsTheController(h *harness) {
 	h.Provider["reassignment"] = values{"stall_timeout": "1m"}
 	topic, target := h.Cluster.AssignedTopic(h, lists{{1, 3}}...), lists{{2, 3}}
 	defer h.Cluster.Repair(h, 3)
-	h.stop(3)
+	h.Cluster.TakeDown(h.T, 3)
 	h.Cluster.WaitOutOfSync(h, 3, topic)
 
 	plan := h.Plan(h.Resource(assignmentType), withLists(topic, target))

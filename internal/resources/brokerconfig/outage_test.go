@@ -100,11 +100,7 @@ func TestDefaultMinInSyncNamesTheTopicsThatInheritIt(t *testing.T) {
 // checkMinInSyncAboveThoseInSync needs a topic with three replicas, of which one is down.
 func checkMinInSyncAboveThoseInSync(t *testing.T, h *acctest.Harness, topic string) {
 	t.Helper()
-	producer, err := h.Cluster.NewClient(kgo.DisableIdempotentWrite(), kgo.RecordRetries(0))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer producer.Close()
+	producer := h.Cluster.Client(t, kgo.DisableIdempotentWrite(), kgo.RecordRetries(0))
 	produce := func(ctx context.Context) error {
 		return producer.ProduceSync(ctx, &kgo.Record{Topic: topic}).FirstErr()
 	}

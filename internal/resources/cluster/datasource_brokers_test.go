@@ -3,7 +3,6 @@
 package cluster_test
 
 import (
-	"errors"
 	"reflect"
 	"testing"
 
@@ -31,9 +30,7 @@ func TestBrokersAndReassignmentsWhileABrokerIsDown(t *testing.T) {
 	if got := h.Read("kafka_reassignments", nil)["reassignments"]; !reflect.DeepEqual(got, []any{}) {
 		t.Errorf("The reassignments are %v, want none", got)
 	}
-	if err := errors.Join(cluster.Stop(t.Context(), int(down)), cluster.WaitBrokers(t.Context())); err != nil {
-		t.Fatal(err)
-	}
+	cluster.TakeDown(t, int(down))
 	expectBrokers(t, h, down)
 
 	var move kadm.AlterPartitionAssignmentsReq

@@ -405,12 +405,8 @@ func TestProducerIsThrottled(t *testing.T) {
 	topic := h.Cluster.UniqueTopic(t, 1, 1)
 	r := h.Create(kafkaQuota, declare(values{"client_id": t.Name()}, values{"producer_byte_rate": 1000}))
 	seen := &throttled{}
-	client, err := h.Cluster.NewClient(kgo.ClientID(t.Name()), kgo.DefaultProduceTopic(topic),
+	client := h.Cluster.Client(t, kgo.ClientID(t.Name()), kgo.DefaultProduceTopic(topic),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.WithHooks(seen))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
 	h.WaitFor("a throttled response", func(ctx context.Context) error {
 		if err := client.ProduceSync(ctx, &kgo.Record{Value: make([]byte, 5000)}).FirstErr(); err != nil {
 			return err

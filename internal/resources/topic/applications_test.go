@@ -39,7 +39,7 @@ func newEmpty(t *testing.T, name string, configs values) inUse {
 // producer returns a function that sends uncompressed records with one timestamp.
 func (u inUse) producer(t *testing.T) func(ctx context.Context, count, bytes int, age time.Duration) error {
 	t.Helper()
-	client := u.client(t, kgo.ProducerBatchCompression(kgo.NoCompression()))
+	client := u.Cluster.Client(t, kgo.ProducerBatchCompression(kgo.NoCompression()))
 
 	return func(ctx context.Context, count, bytes int, age time.Duration) error {
 		records, at := make([]*kgo.Record, count), time.Now().Add(-age)
@@ -202,7 +202,7 @@ func (b namedBalancer) ProtocolName() string { return b.name }
 // join adds a member that reads the topic to a group, and waits until the group is stable.
 func (u inUse) join(t *testing.T, group, protocol, assignor string) {
 	t.Helper()
-	u.client(t, kgo.ConsumerGroup(group), kgo.ConsumeTopics(u.name), kgo.GroupProtocol(protocol), kgo.DisableAutoCommit(),
+	u.Cluster.Client(t, kgo.ConsumerGroup(group), kgo.ConsumeTopics(u.name), kgo.GroupProtocol(protocol), kgo.DisableAutoCommit(),
 		kgo.Balancers(namedBalancer{kgo.RangeBalancer(), assignor}))
 
 	admin := u.Cluster.Admin(t)
@@ -286,7 +286,7 @@ func TestClientsSurviveTheWorstNotes(t *testing.T) {
 	u.Plan(u.Resource("kafka_topic"), u.config.With("name", u.name+"-new")).Diagnostics.OneWarning(t).Expect(t, "Low limit may stop")
 
 	// These are the defaults of Java's producer.
-	client := u.client(t, kgo.ProducerBatchMaxBytes(16<<10), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ConsumeTopics(u.name))
+	client := u.Cluster.Client(t, kgo.ProducerBatchMaxBytes(16<<10), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ConsumeTopics(u.name))
 	records := make([]*kgo.Record, count)
 	for i := range records {
 		records[i] = &kgo.Record{Topic: u.name, Value: make([]byte, 100)}

@@ -48,16 +48,6 @@ func (u inUse) plan(attribute string, value any) *acctest.Plan {
 	return u.Plan(u.resource, u.config.With(attribute, value))
 }
 
-func (u inUse) client(t *testing.T, options ...kgo.Opt) *kgo.Client {
-	t.Helper()
-	client, err := u.Cluster.NewClient(options...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
-	return client
-}
-
 func TestRisksOfChanges(t *testing.T) {
 	u := newInUse(t)
 	u.Cluster.Commit(t, u.name+"-billing", u.name, 35)
@@ -167,7 +157,7 @@ func TestRisksWhileTheConnectionIsUnknown(t *testing.T) {
 func TestRiskOfKeyOrderComesTrue(t *testing.T) {
 	u := newInUse(t)
 	partitionOfKey := func() int32 {
-		record, err := u.client(t).ProduceSync(t.Context(), &kgo.Record{Topic: u.name, Key: []byte("customer-1")}).First()
+		record, err := u.Cluster.Client(t).ProduceSync(t.Context(), &kgo.Record{Topic: u.name, Key: []byte("customer-1")}).First()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -216,8 +206,8 @@ func TestRisksNameGroupsOfEachProtocol(t *testing.T) {
 	defer cancel()
 	topics := kgo.ConsumeTopics(u.name)
 	for _, consumer := range []*kgo.Client{
-		u.client(t, topics, kgo.ConsumerGroup(classic), kgo.DisableAutoCommit()),
-		u.client(t, topics, kgo.ConsumerGroup(modern), kgo.DisableAutoCommit(), kgo.ServerSideBalancer()),
+		u.Cluster.Client(t, topics, kgo.ConsumerGroup(classic), kgo.DisableAutoCommit()),
+		u.Cluster.Client(t, topics, kgo.ConsumerGroup(modern), kgo.DisableAutoCommit(), kgo.ServerSideBalancer()),
 	} {
 		if err := consumer.PollRecords(ctx, 1).Err(); err != nil {
 			t.Fatal(err)

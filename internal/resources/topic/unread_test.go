@@ -38,7 +38,7 @@ func TestRunningGroupsAndUnreadRecords(t *testing.T) {
 	u := newInUse(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	consumer := u.client(t, kgo.ConsumeTopics(u.name), kgo.ConsumerGroup(u.name), kgo.DisableAutoCommit())
+	consumer := u.Cluster.Client(t, kgo.ConsumeTopics(u.name), kgo.ConsumerGroup(u.name), kgo.DisableAutoCommit())
 	if err := consumer.PollRecords(ctx, 1).Err(); err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func TestTransactionMarkerIsNoUnreadRecord(t *testing.T) {
 	u.Cluster.Commit(t, u.name, u.name, 39)
 	destroy().Expect(t, "has not read 1 of them", "will be deleted", "Risk: unread_data_loss:")
 
-	producer := u.client(t, kgo.TransactionalID(u.name), kgo.DefaultProduceTopic(u.name))
+	producer := u.Cluster.Client(t, kgo.TransactionalID(u.name), kgo.DefaultProduceTopic(u.name))
 	if err := producer.BeginTransaction(); err != nil {
 		t.Fatal(err)
 	}

@@ -270,17 +270,12 @@ func racksOf(t testing.TB, c *testbed.Cluster, ids []int32) []string {
 // ends.
 func (b bench) stopped(id int) {
 	b.t.Helper()
-	if err := b.cluster.Stop(b.t.Context(), id); err != nil {
-		b.t.Fatalf("Stop broker %d: %v", id, err)
-	}
 	b.t.Cleanup(func() {
 		if err := b.cluster.Restart(context.Background(), id); err != nil {
 			b.t.Errorf("Restart broker %d: %v", id, err)
 		}
 	})
-	if err := b.cluster.WaitBrokers(b.t.Context()); err != nil {
-		b.t.Fatal(err)
-	}
+	b.cluster.TakeDown(b.t, id)
 }
 
 func containsID(list []int32, id int32) bool { return slices.Contains(list, id) }

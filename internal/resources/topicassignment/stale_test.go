@@ -86,13 +86,8 @@ func TestPlanIsOutdatedIfItsBrokersHaveChanged(t *testing.T) {
 	p := b.tf.Plan(r, config)
 	other := b.tf.Plan(r.Copy(), explicit(topic, lists{{1, 3}, {2, 3}}))
 	p.Diagnostics.NoErrors(t)
-	if err := b.cluster.Stop(t.Context(), 5); err != nil {
-		t.Fatal(err)
-	}
 	t.Cleanup(func() { setRacks(t, b.cluster, map[int]string{5: "rack-b"}) })
-	if err := b.cluster.WaitBrokers(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	b.cluster.TakeDown(t, 5)
 	b.rejectedWhole(p, topic, "broker 5", "which is down")
 	setRacks(t, b.cluster, map[int]string{5: "another"})
 	b.rejectedWhole(p, topic, "broker 5", `was in rack "rack-b" and is in "another"`)

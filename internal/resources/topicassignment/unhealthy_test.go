@@ -37,12 +37,7 @@ func TestClusterThatIsNotWell(t *testing.T) {
 				b.tf.Apply(grown, config)
 
 				b.keepsHealthyReplicas("broker 3 is down", func(string) {
-					if err := cluster.Stop(t.Context(), 3); err != nil {
-						t.Fatal(err)
-					}
-					if err := cluster.WaitBrokers(t.Context()); err != nil {
-						t.Fatal(err)
-					}
+					cluster.TakeDown(t, 3)
 					b.createsWhileBrokerIsDown(grown, config, version == testbed.DefaultVersion)
 				})
 			})

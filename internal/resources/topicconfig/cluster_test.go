@@ -84,12 +84,7 @@ func TestChangedDefaultsLateWritesAndStoppedBroker(t *testing.T) {
 		walk.Refresh(other.resource).None(t)
 		ctx, cancel := context.WithTimeout(t.Context(), visible)
 		defer cancel()
-		if err := cluster.Stop(ctx, 1); err != nil {
-			t.Fatal(err)
-		}
-		if err := cluster.WaitBrokers(ctx); err != nil {
-			t.Fatal(err)
-		}
+		cluster.TakeDown(t, 1)
 		walk.Refresh(b.resource).None(t)
 		p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "7200000"}))
 		planned(t, p, acctest.Update, configs{"segment.ms": "7200000"})

@@ -144,11 +144,7 @@ func TestImportErrorNamesTheCause(t *testing.T) {
 // Changed configs and a destroy keep the topic and its records.
 func TestConfigChangesKeepTheRecords(t *testing.T) {
 	b := newBench(t, nil)
-	client, err := b.cluster.NewClient(kgo.ConsumeTopics(b.topic))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := b.cluster.Client(t, kgo.ConsumeTopics(b.topic))
 	if err := client.ProduceSync(t.Context(), &kgo.Record{Topic: b.topic, Value: []byte("kept")}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}

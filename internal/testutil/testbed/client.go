@@ -22,9 +22,10 @@ func (c *Cluster) NewClient(options ...kgo.Opt) (*kgo.Client, error) {
 }
 
 // Client is [Cluster.NewClient] for a test, after which it is closed.
-func (c *Cluster) Client(t testing.TB) *kgo.Client {
+func (c *Cluster) Client(t testing.TB, options ...kgo.Opt) *kgo.Client {
 	t.Helper()
-	client, err := c.NewClient(kgo.RequestTimeoutOverhead(visibleTimeout)) // brokers of a busy machine are slow
+	patient := kgo.RequestTimeoutOverhead(visibleTimeout) // brokers of a busy machine are slow
+	client, err := c.NewClient(append([]kgo.Opt{patient}, options...)...)
 	if err != nil {
 		t.Fatalf("Make a client: %v", err)
 	}

@@ -30,9 +30,7 @@ func checkClientLeavesStoppedBroker(t *testing.T, c *Cluster) {
 		t.Fatal(err)
 	}
 
-	if err := errors.Join(c.Stop(ctx, 2), c.WaitBrokers(ctx)); err != nil {
-		t.Fatal(err)
-	}
+	c.TakeDown(t, 2)
 
 	if _, err := admin.DeleteTopic(ctx, UniqueName(t)); !errors.Is(err, kerr.UnknownTopicOrPartition) {
 		t.Errorf("A client that knew broker 2 as the controller got %v, want the answer of a running broker", err)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"syscall"
+	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -18,6 +19,17 @@ var errAttached = errors.New("the shared cluster's brokers serve other tests too
 // Stop shuts down a broker, which first transfers its leaderships, and waits until its process has
 // ended.
 func (c *Cluster) Stop(ctx context.Context, id int) error { return c.endNode(ctx, id, syscall.SIGTERM) }
+
+// TakeDown is [Cluster.Stop] for a test, and returns when no other broker lists the stopped one.
+func (c *Cluster) TakeDown(t testing.TB, id int) {
+	t.Helper()
+	if err := c.Stop(t.Context(), id); err != nil {
+		t.Fatalf("Stop broker %d: %v", id, err)
+	}
+	if err := c.WaitBrokers(t.Context()); err != nil {
+		t.Fatalf("Wait until broker %d is no longer listed: %v", id, err)
+	}
+}
 
 // Kill kills a broker. The other brokers list it until its session ends after 9 s, see
 // [Cluster.WaitBrokers].

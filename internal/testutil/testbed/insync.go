@@ -69,10 +69,7 @@ func (c *Cluster) WaitOutOfSync(t testing.TB, broker int, topic string, partitio
 // broker.
 func (c *Cluster) waitPartitions(t testing.TB, check func(string, kmsg.MetadataResponseTopicPartition) error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), replicaTimeout)
-	defer cancel()
-
-	checkAll := func(ctx context.Context, broker *kgo.Broker) error {
+	c.eachBrokerWithin(t, replicaTimeout, "the expected replicas in sync", func(ctx context.Context, broker *kgo.Broker) error {
 		metadata, err := metadataOf(ctx, broker, kmsg.NewPtrMetadataRequest())
 		if err != nil {
 			return err
@@ -85,11 +82,5 @@ func (c *Cluster) waitPartitions(t testing.TB, check func(string, kmsg.MetadataR
 			}
 		}
 		return nil
-	}
-
-	for _, b := range c.RunningBrokers() {
-		if err := askUntil(ctx, b, checkAll); err != nil {
-			t.Fatalf("Wait for the metadata of broker %d: %v; its log is in %s", b.ID, err, c.LogDir(b.ID))
-		}
-	}
+	})
 }

@@ -162,7 +162,12 @@ func completeTopic(topic kmsg.MetadataResponseTopic, partitions int32) error {
 // failure message describes the condition.
 func (c *Cluster) EachBroker(t testing.TB, what string, check func(context.Context, *kgo.Broker) error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout)
+	c.eachBrokerWithin(t, visibleTimeout, what, check)
+}
+
+func (c *Cluster) eachBrokerWithin(t testing.TB, timeout time.Duration, what string, check func(context.Context, *kgo.Broker) error) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	for _, b := range c.RunningBrokers() {
 		if err := askUntil(ctx, b, check); err != nil {
