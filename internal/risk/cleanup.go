@@ -63,6 +63,8 @@ func StateByName(topic string) State {
 	switch {
 	case WrittenByBrokers(topic):
 		return State{Of: "Kafka's groups or transactions"}
+	case topic == "__remote_log_metadata": // brokers write it as clients
+		return State{Of: "Kafka's tiered storage"}
 	case topic == "_schemas":
 		return State{Of: "a schema registry"}
 	default:
@@ -107,10 +109,16 @@ func (l Loss) later(subject string, records Records) []Finding {
 
 		note := Note(kind.summary, fmt.Sprintf("For %s, %s %s", subject, noted.Causes(), kind.advice))
 		if noted.NeedsState() && l.State.NotRead != "" {
-			note.Detail += "\n\nThe provider did not check whether a running Kafka Streams application keeps its state in the topic: " + l.State.NotRead
+			note.stateNotRead = l.State.NotRead
+			note.Detail += stateNotChecked("the topic", l.State.NotRead)
 		}
 		note.Object = l.Topic
 		notes = append(notes, note)
 	}
 	return notes
+}
+
+// stateNotChecked returns the last paragraph of a note about topics that may hold the state of an application.
+func stateNotChecked(topics, reason string) string {
+	return fmt.Sprintf("\n\nThe provider did not check whether a running Kafka Streams application keeps its state in %s: %s", topics, reason)
 }

@@ -72,11 +72,11 @@ const shownTopics = 5
 // notes, and not each topic.
 func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 	var unread, read, unchecked []Finding
-	noted := map[string][]string{}
+	noted := map[string][]Finding{}
 	for _, f := range ofTopics {
 		switch {
 		case f.IsNote():
-			noted[f.Summary] = append(noted[f.Summary], f.Object)
+			noted[f.Summary] = append(noted[f.Summary], f)
 		case f.IsNotChecked():
 			unchecked = append(unchecked, f)
 		case f.Risk == UnreadDataLoss:
@@ -92,7 +92,7 @@ func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 	for _, note := range loss.later(subject, Records{}) {
 		switch topics := noted[note.Summary]; {
 		case len(topics) > 0:
-			notes = append(notes, Note(note.Summary, note.Detail+" This applies to "+display.TopicList(topics)+"."))
+			notes = append(notes, Note(note.Summary, note.Detail+appliesTo(topics)))
 		case len(harms)+len(unchecked) == 0: // it applies to new topics
 			notes = append(notes, note)
 		}
@@ -103,4 +103,22 @@ func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 		harms[i] = Harm(f.Risk, f.Object, "Records of more topics may be deleted", fmt.Sprintf("Topic %q: %s", f.Object, f.Detail))
 	}
 	return slices.Concat(harms, unchecked, notes)
+}
+
+// appliesTo returns the end of a default's note: the topics whose notes it replaces, and what those did not check.
+func appliesTo(notes []Finding) string {
+	var all, unchecked []string
+	reason := ""
+	for _, note := range notes {
+		all = append(all, note.Object)
+		if note.stateNotRead != "" {
+			unchecked, reason = append(unchecked, note.Object), note.stateNotRead
+		}
+	}
+
+	text := " This applies to " + display.TopicList(all) + "."
+	if len(unchecked) > 0 {
+		text += stateNotChecked(display.TopicList(unchecked), reason)
+	}
+	return text
 }

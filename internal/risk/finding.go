@@ -29,6 +29,9 @@ type Finding struct {
 	Detail  string
 	// Quiet says that the finding is shown only if it fails the plan.
 	Quiet bool
+
+	// stateNotRead is the State.NotRead of a note about one topic, for the note of a default that takes its place.
+	stateNotRead string
 }
 
 // Harm returns a finding about a change that does harm now. The summary names the object, because Terraform

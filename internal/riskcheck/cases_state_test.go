@@ -28,6 +28,13 @@ func compactionCases() cases {
 				given:  given{topic("__consumer_offsets", "cleanup.policy=compact,delete", records(1, 0))},
 				change: ends("__consumer_offsets"), want: want{harm("data_loss:__consumer_offsets")},
 			},
+			"states of share groups": {
+				given: compactedTopic("__share_group_state"), change: ends("__share_group_state"), want: want{harm("data_loss:__share_group_state")},
+			},
+			"metadata of tiered storage": {
+				given: compactedTopic("__remote_log_metadata"), change: ends("__remote_log_metadata"),
+				want: want{harm("data_loss:__remote_log_metadata", "tiered storage")},
+			},
 		},
 		beside: scenarios{
 			"an input of Streams": {given: compactedTopic("prices").and(shop), change: ends("prices"), want: want{note(otherWay)}},
@@ -62,7 +69,12 @@ func inheritedCompactionCases() cases {
 			want: want{harm("data_loss:_schemas"), note(otherWay, `topic "prices"`).without(`"own"`)},
 		}},
 		beside: scenarios{"no topic holds state": {
-			given: compacts, change: setDefault("log.cleanup.policy=delete"), want: want{note(otherWay, `topic "prices"`)},
+			given: compacts, change: setDefault("log.cleanup.policy=delete"), want: want{note(otherWay, `topic "prices"`).without("did not check")},
+		}},
+		unread: scenarios{"groups of a changelog": {
+			given:  compacts.and(topic("shop-counts-changelog", "", records(1, 0)), denied(readGroups)),
+			change: setDefault("log.cleanup.policy=delete"),
+			want:   want{note(otherWay, `"prices"`, "did not check", `its state in topic "shop-counts-changelog": `, reasonFor(readGroups))},
 		}},
 	}
 }
