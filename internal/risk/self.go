@@ -90,10 +90,6 @@ func ProtectedCredential(user, mechanism string, change CredentialChange) []Find
 	object := "credential/" + user
 	names := fmt.Sprintf("protected_principals names %q. ", "User:"+user)
 
-	if change == UnknownPassword {
-		return []Finding{NotChecked(Lockout, object, fmt.Sprintf("whether protected user %q has a password that the apply replaces", user),
-			"it cannot list the credentials. The principal needs DESCRIBE on Cluster.")}
-	}
 	if change == DeletesCredential {
 		return []Finding{Harm(Lockout, object, fmt.Sprintf("Protected user %q will lose its credential", user), names+
 			"After this change it cannot log in with "+mechanism+
@@ -102,6 +98,11 @@ func ProtectedCredential(user, mechanism string, change CredentialChange) []Find
 	return []Finding{Harm(Lockout, object, fmt.Sprintf("Protected user %q will get a new password", user), names+
 		"After this change it cannot open new connections with its present password for "+mechanism+
 		". Apply this change alone, then give its jobs the new password.")}
+}
+
+// UnlistedCredential is the finding about a credential that the apply writes, and that Kafka may have already.
+func UnlistedCredential(user, mechanism, reason string) Finding {
+	return NotChecked(Lockout, "credential/"+user, fmt.Sprintf("whether user %q has a password for %s that the apply replaces", user, mechanism), reason)
 }
 
 // matchesHost reports whether an IP address or a range has the address.

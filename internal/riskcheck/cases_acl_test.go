@@ -323,7 +323,8 @@ func credentialCases() map[string]cases {
 		return Credentials{Other: Credential{User: "app", Mechanism: "SCRAM-SHA-512", Change: change}}
 	}
 	overwrites := func(change risk.CredentialChange) Credentials { return Credentials{Overwritten: ofApp(change).Other} }
-	deleted := ofApp(risk.DeletesCredential)
+	deleted, unlisted := ofApp(risk.DeletesCredential), overwrites(risk.OtherPassword)
+	unlisted.Overwritten.Err = deniedFor("credentials")
 	reader := given{acls("Allow app Read Topic orders", "Allow app Read Group app"), topic("orders", "")}
 	running := reader.and(groups(consumer("app", "orders")))
 
@@ -349,7 +350,7 @@ func credentialCases() map[string]cases {
 			},
 			unread: scenarios{
 				"protected_principals": {given: given{protected("")}, change: deleted, want: want{unchecked("lockout:credential/app")}},
-				"credentials":          {given: given{protected("User:app")}, change: overwrites(risk.UnknownPassword), want: want{unchecked("lockout:credential/app")}},
+				"credentials":          {given: given{protected("User:app")}, change: unlisted, want: want{unchecked("lockout:credential/app", reasonFor("credentials"))}},
 			},
 		},
 		"the applications that log in with a credential": {
@@ -374,9 +375,14 @@ func credentialCases() map[string]cases {
 				"same password":            {given: running, change: ofApp(risk.KeepsPassword)},
 				"reported as a lockout":    {given: running.and(protected("User:app")), change: deleted},
 				"the topic is not in use":  {given: reader.and(groups(consumer("app", "other"))), change: deleted},
+				"no list, and not in use":  {given: reader, change: unlisted},
 				"only an ACL for everyone": {given: given{acls("Allow * Read Topic orders"), groups(consumer("app", "orders"))}, change: deleted, unsent: []request{readGroups}},
 			},
 			unread: scenarios{
+				"credentials": {
+					given: running, change: unlisted,
+					want: want{note("Plan passes without one of its checks", `user "app"`, reasonFor("credentials"))},
+				},
 				"ACLs":   {given: running.and(denied(readACLs)), change: deleted, want: want{note("did not check", reasonFor(readACLs))}},
 				"groups": {given: reader.and(denied(readGroups)), change: deleted, want: want{note("did not check", reasonFor(readGroups))}},
 			},

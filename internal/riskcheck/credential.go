@@ -23,9 +23,15 @@ type Credentials struct {
 type Credential struct {
 	User, Mechanism string
 	Change          risk.CredentialChange
+	// Err says why it is unknown whether Kafka has the credential.
+	Err error
 }
 
 func (c Credential) principal() string { return "User:" + c.User }
+
+func (c Credential) unlisted() risk.Finding {
+	return risk.UnlistedCredential(c.User, c.Mechanism, notRead(c.Err))
+}
 
 func ownCredential(_ context.Context, _ *Facts, c Credentials) []risk.Finding {
 	return risk.OwnCredential(c.Own.User, c.Own.Mechanism, c.Own.Change)
@@ -39,6 +45,8 @@ func (c Credential) lockout(protected []string) []risk.Finding {
 	switch {
 	case c.Change == risk.KeepsPassword, c.Change == risk.RewritesPassword:
 		return nil
+	case slices.Contains(protected, c.principal()) && c.Err != nil:
+		return []risk.Finding{c.unlisted()}
 	case slices.Contains(protected, c.principal()):
 		return risk.ProtectedCredential(c.User, c.Mechanism, c.Change)
 	case slices.Contains(protected, ""):
@@ -50,12 +58,18 @@ func (c Credential) lockout(protected []string) []risk.Finding {
 }
 
 func usedCredential(ctx context.Context, f *Facts, c Credentials) []risk.Finding {
-	var findings []risk.Finding
-	for _, other := range []Credential{c.Other, c.Overwritten} {
-		isReported := len(other.lockout(f.settings.Protected)) > 0
-		if other.Change != risk.KeepsPassword && other.Change != risk.UnknownPassword && !isReported {
-			findings = append(findings, risk.UsedCredential(other.User, other.Mechanism, other.Change, f.TopicsInUse(ctx, other.principal()))...)
-		}
+	return append(c.Other.used(ctx, f), c.Overwritten.used(ctx, f)...)
+}
+
+// used returns the finding about the applications of a user, unless the change is reported as a lockout.
+func (c Credential) used(ctx context.Context, f *Facts) []risk.Finding {
+	if c.Change == risk.KeepsPassword || len(c.lockout(f.settings.Protected)) > 0 {
+		return nil
 	}
-	return findings
+
+	uses := f.TopicsInUse(ctx, c.principal())
+	if c.Err != nil && len(uses) > 0 {
+		return []risk.Finding{c.unlisted()}
+	}
+	return risk.UsedCredential(c.User, c.Mechanism, c.Change, uses)
 }

@@ -67,18 +67,15 @@ func formerChange(config, plan, state model, isRewritten bool) riskcheck.Credent
 
 // overwritten returns the change of a credential that the resource begins to declare, if Kafka may have it already.
 func (r *Resource) overwritten(ctx context.Context, planned kafkaapi.ScramCredential) riskcheck.Credential {
-	change := risk.KeepsPassword
-	switch iterations, err := r.Run.Kafka.ScramIterations(ctx, planned); {
-	case errors.Is(err, kafkaapi.ErrUnsupported):
-	case err != nil:
-		change = risk.UnknownPassword
-	case iterations > 0:
-		change = risk.OtherPassword
+	found := riskcheck.Credential{User: planned.User, Mechanism: string(planned.Mechanism)}
+	iterations, err := r.Run.Kafka.ScramIterations(ctx, planned)
+	if iterations > 0 || err != nil && !errors.Is(err, kafkaapi.ErrUnsupported) {
+		found.Change, found.Err = risk.OtherPassword, err
 	}
-	return riskcheck.Credential{User: planned.User, Mechanism: string(planned.Mechanism), Change: change}
+	return found
 }
 
-// rewrittenKey is true in private state from the refresh that has found other iterations until the next update. Another
+// rewrittenKey is true in private state from the refresh that has found other iterations until the next write. Another
 // tool has then written the credential, and with it a password.
 const rewrittenKey = "rewritten"
 
@@ -96,9 +93,14 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	}
 }
 
-// Update writes the credential.
+// Update writes the credential. An update that writes nothing leaves the password of another tool in Kafka.
 func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse) {
-	if r.Object.Update(ctx, req, resp); !resp.Diagnostics.HasError() {
+	var config, plan, state model
+	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
+	resp.Diagnostics.Append(req.Plan.Get(ctx, &plan)...)
+	resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
+
+	if r.Object.Update(ctx, req, resp); !resp.Diagnostics.HasError() && changes(config, plan, state) {
 		resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, rewrittenKey, false)...)
 	}
 }
