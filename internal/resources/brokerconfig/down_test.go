@@ -17,12 +17,7 @@ func TestStoppedBrokerDoesNotBlockOthers(t *testing.T) {
 	one, two, def := ofBroker(1, configs{"log.segment.delete.delay.ms": "86400000"}), ofBroker(2, configs{"log.segment.delete.delay.ms": "3600000"}), ofDefault(configs{"log.segment.bytes": "104857600"})
 	r1, r2, rd := h.Create(typeName, one), h.Create(typeName, two), h.Create(typeName, def)
 	topic := cluster.UniqueTopic(t, 1, 3)
-	if err := cluster.Stop(t.Context(), 2); err != nil {
-		t.Fatal(err)
-	}
-	if err := cluster.WaitBrokers(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	cluster.TakeDown(t, 2)
 
 	t.Run("nothing changes", func(t *testing.T) {
 		tf, w := h.For(t), h.Walk()
@@ -51,7 +46,7 @@ func TestStoppedBrokerDoesNotBlockOthers(t *testing.T) {
 			tf.Provider["plan_validation"] = validation
 			got := tf.Plan(r2, ofBroker(2, configs{"log.segment.delete.delay.ms": "1"})).Diagnostics.One(t)
 			got.Expect(t, "Cannot change the configs of broker 2", "broker 2 is not among the live brokers of the cluster")
-			tf.Plan(tf.Resource(typeName), two).Diagnostics.One(t).Expect(t, "Cannot plan the configs of broker 2", "not among the live brokers")
+			tf.Plan(tf.Resource(typeName), two).Diagnostics.One(t).Expect(t, "Cannot plan the configs of broker 2", "not among the live brokers", "wait until it is back")
 		}
 	})
 	t.Run("a destroy", func(t *testing.T) {

@@ -83,7 +83,7 @@ func (r rules) consult(ctx context.Context, planned configs.Planned) (described,
 func notInspected(planned configs.Planned, err error) diag.Diagnostic {
 	if _, named := planned.Entity.BrokerID(); named && errors.Is(err, kafkaapi.ErrBrokerUnavailable) {
 		return diag.NewErrorDiagnostic("Cannot change the configs of "+planned.Entity.String(),
-			"Only the broker itself can validate and apply this change: "+diagnostics.Reason(err, planned.Secrets)+" Start the broker and plan again, or undo the change.")
+			"Only the broker itself can validate and apply this change: "+configs.ExplainDown(planned.Entity, err, planned.Secrets))
 	}
 	summary := "Cannot check the planned configs of " + planned.Entity.String()
 	detail := "The provider could not read which configs the brokers know: " + diagnostics.Reason(err, planned.Secrets)

@@ -62,6 +62,21 @@ func explain(err error, secrets []string) string {
 	return diagnostics.Explain(err, remedy, secrets...)
 }
 
+// ExplainDown returns the reason and the remedy for a broker that exists and does not answer.
+func ExplainDown(broker kafkaapi.Entity, err error, secrets []string) string {
+	return fmt.Sprintf("%s Start %s, or wait until it is back, and run it again.", diagnostics.Reason(err, secrets), broker)
+}
+
+// isStopped reports whether an error is about a broker that is registered and not live. Its id is right then.
+func (p *Part) isStopped(ctx context.Context, err error) bool {
+	failed, ok := errors.AsType[*kafkaapi.BrokerError](err)
+	if !ok || !failed.NotLive() {
+		return false
+	}
+	registered, _, err := p.Run.Kafka.RegisteredBrokers(ctx)
+	return err == nil && slices.ContainsFunc(registered, func(b kafkaapi.Broker) bool { return b.ID == failed.Broker })
+}
+
 // pathOf returns the path of a declared key in the configuration. For a key that is not declared,
 // such as one to be reset, it returns the path of the config map.
 func (v Values) pathOf(key string) path.Path {
@@ -80,11 +95,15 @@ func (o *operation) fail(ctx context.Context, err error) {
 	if o.planning {
 		summary = fmt.Sprintf("Cannot plan the configs of %s", o.Entity)
 	}
-	if _, isBroker := o.Entity.BrokerID(); isBroker {
+	_, isBroker := o.Entity.BrokerID()
+	if isBroker {
 		err = o.Run.Kafka.DetectController(ctx, err)
 	}
 
 	detail := explain(err, o.Config.secrets())
+	if isBroker && o.isStopped(ctx, err) {
+		detail = ExplainDown(o.Entity, err, o.Config.secrets())
+	}
 	switch {
 	case isRejection(err):
 		o.diags.Append(o.rejection(ctx, summary, err, false))
