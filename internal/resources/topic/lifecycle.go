@@ -148,6 +148,10 @@ func (r *Resource) planCreate(
 
 	if r.run.Kafka != nil && !r.run.Command.IsApplying() && !runstate.IsInvalid(diags) {
 		diags.Append(r.validate(ctx, t, replaced)...)
+		if replaced.Name == "" && diags.HasError() && r.mayBeTaintedAndProtected(t.Name) {
+			diags.Append(r.reportDeletion(ctx, former{Name: t.Name, Protected: true}, "If the resource is tainted, this plan replaces it.")...)
+			diags.Append(r.risksOfSuccessor(ctx, t, diags)...)
+		}
 	}
 	return planned, diags
 }

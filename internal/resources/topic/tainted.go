@@ -22,6 +22,13 @@ func (r *Resource) tainted(name string) (f former, ok bool) {
 	return f, isRefreshed && r.mayDelete(f) && topics.TakeForTainted(name)
 }
 
+// mayBeTaintedAndProtected reports whether the create of this name may be that of a tainted resource whose topic is
+// protected. It fails because the topic exists.
+func (r *Resource) mayBeTaintedAndProtected(name string) bool {
+	isProtected, isRefreshed := r.run.Plan().Topics.Refreshed(name)
+	return isRefreshed && !r.mayDelete(former{Name: name, Protected: isProtected}) && !r.run.Managed(claimOf(name)).WillBeDestroyed
+}
+
 // release notes that the resource with the topic in state no longer declares it. It returns an error if a new
 // resource does, which was taken for a tainted one.
 func (r *Resource) release(name string) diag.Diagnostics {
