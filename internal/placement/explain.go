@@ -8,9 +8,6 @@ import (
 	"slices"
 )
 
-// almostFull is the fraction of a capacity above which a broker gets a shortfall.
-const almostFull = 0.9
-
 // explain returns the goals that a result misses, and why.
 func (r *rebalancer) explain(current Assignment, result outcome) []Shortfall {
 	e := explainer{facts: r, outcome: result, bytes: r.newGauge(r.open, r.bytesOf(result.next), 0)}
@@ -75,7 +72,7 @@ func (e explainer) notDemoted() Shortfall {
 func (e explainer) almostFull() Shortfall {
 	s := Shortfall{Kind: AlmostFull}
 	for b := range e.facts.keeps.members() {
-		limit := almostFull * float64(e.facts.options.Capacity[e.facts.ids[b]])
+		limit := FillLimit / 100.0 * float64(e.facts.options.Capacity[e.facts.ids[b]])
 		if limit <= 0 || float64(e.bytes.load[b]) <= limit {
 			continue
 		}

@@ -7,9 +7,13 @@ import (
 	"slices"
 )
 
+// FillLimit is the percentage of a disk that a balance may fill. The rest is for producers, because Kafka takes a full
+// directory offline.
+const FillLimit = 90
+
 // Room is the number of bytes that a broker may gain, less those that it gives away.
 type Room struct {
-	// ToLimit takes a volume to 90 %. Only the replicas of brokers that are emptied may exceed it.
+	// ToLimit takes a volume to FillLimit. Only the replicas of brokers that are emptied may exceed it.
 	ToLimit int64
 	// ToFull fills a volume. Those replicas exceed it only if the racks leave no other broker.
 	ToFull int64

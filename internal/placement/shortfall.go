@@ -4,6 +4,7 @@ package placement
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
@@ -27,7 +28,7 @@ const (
 	// NotDemoted means that demoted brokers stay the preferred leaders of partitions that have
 	// another healthy replica.
 	NotDemoted
-	// AlmostFull means that replicas fill more than 90 % of the capacity of brokers.
+	// AlmostFull means that replicas fill more than FillLimit of the capacity of brokers.
 	AlmostFull
 	// UnevenBytes means that the bytes of brokers are outside the tolerance.
 	UnevenBytes
@@ -77,7 +78,7 @@ const (
 var shortfallTexts = map[ShortfallKind]string{
 	NotEmptied:    "Replicas remain on %s.",
 	NotDemoted:    "Preferred leaders remain on demoted %s.",
-	AlmostFull:    "Replicas fill more than 90 %% of the capacity of %s.",
+	AlmostFull:    "Replicas fill more than " + strconv.Itoa(FillLimit) + " %% of the capacity of %s.",
 	UnevenBytes:   "The bytes of %s are outside the tolerance.",
 	UnevenLeaders: "The preferred leaders of %s are outside the tolerance.",
 	TooFewRacks:   "Partitions stay on too few racks, because they get no replica on %s.",
@@ -97,7 +98,7 @@ var reasonTexts = map[Reason]string{
 	ByLargePartitions:   "The partitions are too large or too few for a more even result. Raise tolerance.",
 	ByDemotion:          "No replica moves because a broker is demoted. Take the broker out of demoted when it is back.",
 	ByTotalSize:         "The brokers are too small for their replicas. Add disks or brokers, or delete data.",
-	ByRoom:              "More replicas would fill a volume above 90 %. Add disks or brokers, or delete data.",
+	ByRoom:              "More replicas would fill a volume above " + strconv.Itoa(FillLimit) + " %. Add disks or brokers, or delete data.",
 	ByMissingRack:       "A broker without a rack gets no replicas and keeps its own, while others have racks. Set its broker.rack.",
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 // Ceiling is how full a copy may make a volume.
@@ -22,7 +23,7 @@ const (
 
 // FillLimit is the percentage of a volume above which copies wait for the moves that free space. The rest is
 // for producers, because Kafka takes a full directory offline.
-const FillLimit = 90
+const FillLimit = placement.FillLimit
 
 // below returns the bytes that the volume can take below a ceiling. They are negative if it is above it.
 func (v volume) below(ceiling Ceiling) int64 {
