@@ -25,7 +25,7 @@ type TopicLogs struct {
 // LogReader reads the offsets and sizes of logs on their leaders, without history.Log.First. Concurrent calls share
 // requests.
 type LogReader struct {
-	batches batching.Batcher[string, TopicLogs]
+	batches *batching.Batcher[string, TopicLogs]
 }
 
 // NewLogReader returns a reader that repeats its requests while a leader has just changed.
@@ -42,14 +42,19 @@ func (c *Client) NewLogReader() *LogReader {
 		return found
 	}
 
-	return &LogReader{batches: batching.Batcher[string, TopicLogs]{
+	return &LogReader{batches: newOffsetsBatcher(c, send)}
+}
+
+// newOffsetsBatcher joins the calls of a reader that asks for the offsets of whole topics.
+func newOffsetsBatcher[Result any](c *Client, send func(context.Context, []string) []Result) *batching.Batcher[string, Result] {
+	return &batching.Batcher[string, Result]{
 		Doing:   waiting[string](opListOffsets),
 		Workers: 1,
 		Start:   c.transport.Start,
 		Send:    send,
 		Fit:     atMost[string](maxNames),
 		Key:     func(name string) any { return name }, // a request can name a partition only once
-	}}
+	}
 }
 
 // Read returns a result for each topic, in the same order.

@@ -36,19 +36,13 @@ type TopicWrites struct {
 
 // WriteReader reads the timestamps of the latest records (ListOffsets 2). Concurrent calls share requests.
 type WriteReader struct {
-	batches batching.Batcher[string, TopicWrites]
+	batches *batching.Batcher[string, TopicWrites]
 }
 
 // NewWriteReader returns a reader for which records are recent if they are at most window old.
 func (c *Client) NewWriteReader(window time.Duration) *WriteReader {
-	return &WriteReader{batches: batching.Batcher[string, TopicWrites]{
-		Doing:   waiting[string](opListOffsets),
-		Workers: 1,
-		Start:   c.transport.Start,
-		Send:    func(ctx context.Context, names []string) []TopicWrites { return c.readWrites(ctx, names, window) },
-		Fit:     atMost[string](maxNames),
-		Key:     func(name string) any { return name }, // a request can name a partition only once
-	}}
+	send := func(ctx context.Context, names []string) []TopicWrites { return c.readWrites(ctx, names, window) }
+	return &WriteReader{batches: newOffsetsBatcher(c, send)}
 }
 
 // Read returns a result for each topic, in the same order.
