@@ -86,7 +86,7 @@ func (w *world) observeConfigs(ctx context.Context, client *kgo.Client, topics [
 		}
 		set := map[string]string{}
 		for _, c := range resource.Configs {
-			if c.Source == ownSource(e) && !slices.Contains(ofKafka, c.Name) {
+			if c.Source == e.Source() && !slices.Contains(ofKafka, c.Name) {
 				set[c.Name] = *c.Value
 			}
 			// A fact of its own, because a topic whose configs no resource manages may have any others.
@@ -108,22 +108,6 @@ const (
 	leaderRate   = "leader.replication.throttled.rate"
 	followerRate = "follower.replication.throttled.rate"
 )
-
-// ownSource returns the source of the configs that are set on the entity itself.
-func ownSource(e acctest.Entity) kmsg.ConfigSource {
-	switch {
-	case e == acctest.ClusterDefault:
-		return kmsg.ConfigSourceDynamicDefaultBrokerConfig
-	case e.Type == kmsg.ConfigResourceTypeBroker:
-		return kmsg.ConfigSourceDynamicBrokerConfig
-	case e.Type == kmsg.ConfigResourceTypeGroupConfig:
-		return kmsg.ConfigSourceGroupConfig
-	case e.Type == kmsg.ConfigResourceTypeClientMetrics:
-		return kmsg.ConfigSourceClientMetricsConfig
-	default:
-		return kmsg.ConfigSourceDynamicTopicConfig
-	}
-}
 
 func (w *world) observeQuotas(ctx context.Context, client *kgo.Client, seen facts) error {
 	quotas, err := kadm.NewClient(client).DescribeClientQuotas(ctx, false, nil)

@@ -52,8 +52,8 @@ func (e Entity) String() string {
 	}
 }
 
-// source returns Kafka's source of the configs that are set on the entity itself.
-func (e Entity) source() kmsg.ConfigSource {
+// Source returns Kafka's source of the configs that are set on the entity itself.
+func (e Entity) Source() kmsg.ConfigSource {
 	switch {
 	case e == ClusterDefault:
 		return kmsg.ConfigSourceDynamicDefaultBrokerConfig
@@ -245,7 +245,7 @@ func (h *Harness) configsAt(ctx context.Context, broker int, e Entity) (map[stri
 	configs := map[string]string{}
 	for _, c := range described {
 		switch {
-		case c.Source != e.source():
+		case c.Source != e.Source():
 		case c.IsSensitive:
 			configs[c.Name] = Hidden
 		default:
