@@ -314,6 +314,10 @@ release-dry-run: ## Build, sign and check this platform's release files, without
 	@tools/install-missing.sh go gpg unzip
 	@tools/release-dry-run.sh
 
+.PHONY: release-build
+release-build: have-go ## Compile the provider for every platform of .goreleaser.yml into dist/
+	$(call tool,goreleaser) build --snapshot --clean
+
 .PHONY: release-compare
 release-compare: release-dry-run ## Build the release files again from another directory and compare them
 	@tools/compare-release.sh

@@ -95,6 +95,21 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - run: make release-compare
 
+  platforms:
+    name: Every platform compiles
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # GoReleaser takes the version from the last tag
+          persist-credentials: false
+      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
+        with:
+          go-version: ${{ env.GO_VERSION }}
+          cache: false # the packages of all platforms would fill the cache that the other jobs share
+      - run: make release-build
+
   # The whole suite on brokers that the test bed runs on the JVM.
   everything:
     name: All tests, brokers on the JVM
