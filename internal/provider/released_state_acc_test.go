@@ -33,7 +33,7 @@ var releasedTopics = map[string]map[string]string{
 	"hosted": {"segment.bytes": "134217728"},
 }
 
-// The state files of each release have all its resource types, see testdata/released/record.sh. The
+// The state files of each release have all its resource types, see tools/record-state.sh. The
 // first plan is empty, and a pending reassignment ends with its leader elected and without a throttle.
 func TestAccReleasedState(t *testing.T) {
 	w := cli.New(t)
