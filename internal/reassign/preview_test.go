@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
@@ -159,6 +160,17 @@ func TestPreviewShowsEachDiskAfterTheMoves(t *testing.T) {
 	for ceiling, want := range map[Ceiling]int64{UpToLimit: 250, UpToFull: 350} {
 		if got, isKnown := p.Room(1, ceiling); got != want || !isKnown {
 			t.Errorf("The source has room for %d bytes, want %d", got, want)
+		}
+	}
+}
+
+func TestCopyTime(t *testing.T) {
+	for _, c := range []struct {
+		bytes, rate int64
+		want        time.Duration
+	}{{0, 10, 0}, {10, 0, 0}, {1, 1000, time.Second}, {600, 10, time.Minute}, {1 << 62, 1, maxCopySeconds * time.Second}} {
+		if got := CopyTime(c.bytes, c.rate); got != c.want {
+			t.Errorf("%d bytes at %d per second take %s, want %s", c.bytes, c.rate, got, c.want)
 		}
 	}
 }

@@ -195,3 +195,36 @@ func TestWaitingForAnotherToolChangesNothingAndTakesNoSlot(t *testing.T) {
 		})
 	}
 }
+
+// A copy to broker 3 is cancelled, and Kafka deletes its files a minute later. Only then does the next copy fit.
+func TestCopyWaitsForTheSpaceOfACancelledOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start, kafka := time.Now(), &scripted{}
+		kafka.at = func(topic string, _ int) kafkaapi.TopicState {
+			state := []kafkaapi.TopicState{flight(), rest(1, 2), rest(1, 3)}[len(kafka.submitted)]
+			state.Name = topic
+			return state
+		}
+		kafka.dirs = func(_ context.Context, id int32) kafkaapi.BrokerLogDirs {
+			switch {
+			case id != 3:
+				return onVolume(id, 500, map[string]map[int32]int64{"first": {0: 100}, "orders": {0: 100}})
+			case time.Since(start) < time.Minute:
+				return onVolume(id, 99, nil)
+			}
+			return onVolume(id, 200, nil)
+		}
+
+		e, cancelled := New(kafka, Settings{}), swap()
+		cancelled[0].InFlight = true
+		o, err := e.Run(t.Context(), Job{Topic: "first", Moves: cancelled, CancelNow: true})
+		if took := time.Since(start); len(o.Restored) != 1 || took > time.Second {
+			t.Fatalf("%+v, %v after %s of simulated time", o, err, took)
+		}
+
+		if o, err = e.Run(t.Context(), Job{Topic: "orders", Moves: swap()}); err != nil {
+			t.Errorf("%+v, %v", o, err)
+		}
+		expectStart(t, "the next copy", kafka, time.Since(start), time.Minute, DefaultStallTimeout)
+	})
+}

@@ -94,3 +94,35 @@ func TestWaitBeforeTheFirstMeasurementIsNoProgress(t *testing.T) {
 		t.Errorf("It has not stalled, and its last progress was at %s", moved.watch.lastProgress)
 	}
 }
+
+// Broker 3 has room for 1 GiB. The throttle is 1 MiB per second, which is 10 MiB in a beat.
+func TestStallIsBlamedOnProducersOnlyIfTheyOutrunTheCopy(t *testing.T) {
+	for says, s := range map[string]story{
+		"nothing arrives":        {source: grows(100*mib, mib), copied: still(0), usable: 1 << 30},
+		"never catches up":       {source: grows(100*mib, 10*mib), copied: still(0), usable: 1 << 40},
+		"all data is copied":     {source: grows(100*mib, mib), copied: grows(100*mib, mib), usable: 1 << 30},
+		"GiB of disk space left": {source: still(2 << 30), copied: still(0), usable: 1 << 30},
+	} {
+		s.leader, s.throttle = 1, mib
+		if _, reason := s.tell(10 * time.Minute); !strings.Contains(reason, says) {
+			t.Errorf("%q, want %q", reason, says)
+		}
+	}
+}
+
+// Kafka before 3.3 does not report free space.
+func TestUnknownSpaceIsNotAFullDisk(t *testing.T) {
+	moved := &task{Move: swap()[0], seen: kafkaapi.PartitionDescription{Leader: 1, InSyncReplicas: []int32{1, 2}}}
+	moved.Topic = "orders"
+	moved.submitted(time.Now())
+
+	m := measurement{LogDirs: LogDirsOf([]kafkaapi.BrokerLogDirs{
+		{Broker: 1, Dirs: []kafkaapi.LogDir{holding(100, -1)}},
+		{Broker: 3, Dirs: []kafkaapi.LogDir{holding(10, -1)}},
+	})}
+	moved.watch.measure(moved, m)
+
+	if got := diskProblem(moved, m, Settings{StallTimeout: time.Minute}); got != "" || moved.watch.missing != 90 {
+		t.Errorf("With %d bytes to copy: %q", moved.watch.missing, got)
+	}
+}

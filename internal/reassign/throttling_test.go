@@ -334,3 +334,38 @@ func TestInterruptWhileSubmitting(t *testing.T) {
 		})
 	}
 }
+
+func TestEarlierRateIsRemovedAlthoughItsTopicIsGone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: {TopicDescription: kafkaapi.TopicDescription{Err: kafkaapi.ErrUnknownTopic}}})}
+
+		_, err := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Throttle: leftOnBroker9(kafka)})
+		if !isGone(err) {
+			t.Errorf("It ends with %v", err)
+		}
+		isClean(t, kafka)
+	})
+}
+
+// The throttled replicas of the topic name broker 9, whose rate is neither noted nor the configured one.
+func TestUnknownRateIsRemovedOnlyByAJobThatMayResume(t *testing.T) {
+	for name, c := range map[string]struct {
+		job  Job
+		left string
+	}{
+		"a create":                   {Job{Creates: true}, ""},
+		"an update without moves":    {Job{}, "9 1"},
+		"beside another tool's move": {Job{Creates: true, OnlyKnownRates: true}, "9 1"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: rest(1, 9)})}
+			leftOnBroker9(kafka)
+			kafka.change(kafkaapi.Alteration{Entity: kafkaapi.Topic("orders"), Set: map[string]string{"follower.replication.throttled.replicas": "0:9"}})
+
+			c.job.Topic = "orders"
+			if _, err := New(kafka, throttled(1)).Run(t.Context(), c.job); err != nil || kafka.throttled() != c.left {
+				t.Errorf("%s: %v, throttled %q, want %q", name, err, kafka.throttled(), c.left)
+			}
+		})
+	}
+}

@@ -117,3 +117,19 @@ func TestFurtherCopyNeverLowersTheNeed(t *testing.T) {
 		}
 	}
 }
+
+// Broker 2 puts a new replica into its empty directory, unless another resource has emptied the full one before.
+func TestResourceThatRemovesAReplicaCanChangeTheDirectory(t *testing.T) {
+	full := kafkaapi.LogDir{Path: "/a", TotalBytes: 1000, UsableBytes: 30, Sizes: map[string]map[int32]int64{"orders": {0: 1}}}
+	reading := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 2, Dirs: []kafkaapi.LogDir{full, {Path: "/b", TotalBytes: 1000, UsableBytes: 900}}}})
+	copies := disks{}.moving(1, 2, UpToFull, 57).transfers
+	copies[0].Topic = "other"
+
+	var planned Planned
+	planned.Add("other", NewPreview(copies, nil, reading, nil))
+	verdict := planned.Add("orders", NewPreview(disks{}.moving(2, 1, UpToFull, 1).transfers, nil, reading, nil))
+
+	if len(verdict.Doubts) != 1 || verdict.Doubts[0].Dirs() != "/a" {
+		t.Errorf("%+v", verdict)
+	}
+}
