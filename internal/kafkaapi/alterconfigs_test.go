@@ -9,7 +9,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -282,7 +284,7 @@ func TestPolicyViolation(t *testing.T) {
 }
 
 // With KRaft, writes to many topics go to several brokers. With ZooKeeper they go to one, because
-// it replaces all configs of a topic with those that it has read.
+// it replaces all configs of a topic with those that it has read. Only a slow response changes that broker.
 func TestWritesAreSpreadOnKRaftAlone(t *testing.T) {
 	for name, tt := range map[string]struct {
 		cluster func(*testing.T) *testbed.Cluster
@@ -298,10 +300,15 @@ func TestWritesAreSpreadOnKRaftAlone(t *testing.T) {
 			topics := cluster.UniqueTopics(t, 60)
 			recorder := testbed.Record(t, cluster)
 			c := newTestClient(t, Options{BootstrapServers: recorder.BootstrapServers()})
+			var slow atomic.Int32
 			side(10, topics, func(topic string) {
 				for _, value := range []string{"1000", "2000"} {
+					start := time.Now()
 					if err := alterOne(t.Context(), c, Alteration{Entity: Topic(topic), Set: map[string]string{"flush.ms": value}}, false); err != nil {
 						t.Error(err)
+					}
+					if time.Since(start) >= time.Second {
+						slow.Add(1)
 					}
 				}
 			})
@@ -309,7 +316,10 @@ func TestWritesAreSpreadOnKRaftAlone(t *testing.T) {
 			for _, write := range recorder.Writes() {
 				over[write.Broker]++
 			}
-			if len(over) == 0 || (len(over) > 1) != tt.spread {
+			if c.spreadsWrites() != tt.spread {
+				t.Errorf("The client spreads writes: %t", c.spreadsWrites())
+			}
+			if len(over) == 0 || slow.Load() == 0 && (len(over) > 1) != tt.spread {
 				t.Errorf("Writes by broker: %v", over)
 			}
 		})

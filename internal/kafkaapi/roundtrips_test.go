@@ -88,7 +88,9 @@ func unrelatedACLs(prefix string, count int) (writes []aclWrite) {
 }
 
 func TestConfirmationOfACLsReadsLittle(t *testing.T) {
-	c, fake := fakeClient(t)
+	fake := newFake(t)
+	// The fake takes seconds to store thousands of ACLs.
+	c := newTestClient(t, Options{BootstrapServers: fake.ListenAddrs(), RequestTimeout: time.Minute})
 	var reads, lists atomic.Int32
 	fake.ControlKey(kmsg.DescribeACLs.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
 		fake.KeepControl()

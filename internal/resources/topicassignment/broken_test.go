@@ -73,6 +73,7 @@ func TestApplyEndsIfABrokerOfAReassignmentIsDown(t *testing.T) {
 			b.inFlight(topic, 0)
 			restart()
 			b.release(topic)
+			b.cluster.WaitInSync(t, int(c.want[0][len(c.want[0])-1])) // a broker that has just started shows the end late
 			b.tf.Apply(r, config)
 			b.has(topic, c.want)
 			inState(t, r, c.want, false)
@@ -124,6 +125,7 @@ func TestReassignmentWithoutSourceIsNotCancelled(t *testing.T) {
 	inState(t, r, lists{{4}, {1}}, true)
 	restart()
 	b.release(topic)
+	b.cluster.WaitInSync(t, 4) // a broker that has just started shows the end late
 	b.tf.Apply(r, explicit(topic, want))
 	b.has(topic, want)
 }
