@@ -137,8 +137,8 @@ func TestWhichEqualDirectoriesMayBeSeparateDisks(t *testing.T) {
 			{Path: "/a", TotalBytes: 1000, UsableBytes: 940, OtherBytes: c.first},
 			{Path: "/b", TotalBytes: 1000, UsableBytes: 940, OtherBytes: c.second},
 		}
-		if got := Capacity(reported); got != c.capacity {
-			t.Errorf("%s: the capacity is %d, want %d", name, got, c.capacity)
+		if got, ifSeparate := Capacity(reported); got != c.capacity || (ifSeparate == 2000) != c.isGuessed {
+			t.Errorf("%s: the capacity is %d or %d, want %d", name, got, ifSeparate, c.capacity)
 		}
 
 		dirs := LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: reported}})

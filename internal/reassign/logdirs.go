@@ -194,14 +194,21 @@ func (d disk) unexplained() (bytes int64) {
 
 // Capacity returns the bytes of the volumes that online directories are on, each counted once. Equal disks that happen
 // to hold equal replicas all count. Otherwise a move could shrink the share of its target, and be undone by the next plan.
-func Capacity(dirs []kafkaapi.LogDir) (bytes int64) {
+// ifSeparate also takes equal, empty directories for separate disks.
+func Capacity(dirs []kafkaapi.LogDir) (bytes, ifSeparate int64) {
 	d := diskOf(dirs)
 	for i, v := range d.volumes {
-		if bytes += v.total; v.mayBeSeveral && d.exceedsUse(i) {
-			bytes += v.total * int64(len(v.dirs)-1)
+		all := v.total * int64(len(v.dirs))
+		switch {
+		case !v.mayBeSeveral:
+			bytes, ifSeparate = bytes+v.total, ifSeparate+v.total
+		case d.exceedsUse(i):
+			bytes, ifSeparate = bytes+all, ifSeparate+all
+		default:
+			bytes, ifSeparate = bytes+v.total, ifSeparate+all
 		}
 	}
-	return bytes
+	return bytes, ifSeparate
 }
 
 // missing returns the bytes that a new replica lacks of a size.

@@ -46,9 +46,9 @@ type broker struct {
 	// trouble says why the broker cannot take replicas, as in "is down". It is empty if the broker is well.
 	trouble    string
 	isCordoned bool
-	// volume is the bytes of its disks, -1 if they are unknown.
-	volume int64
-	dirs   []kafkaapi.LogDir
+	// volume is the bytes of its disks, -1 if they are unknown. volumeIfSeparate counts equal, empty directories as disks.
+	volume, volumeIfSeparate int64
+	dirs                     []kafkaapi.LogDir
 }
 
 type topic struct {
@@ -151,7 +151,7 @@ func newBroker(listed kafkaapi.Broker, responses []kafkaapi.BrokerLogDirs) *brok
 		return b
 	}
 
-	b.volume = reassign.Capacity(b.dirs)
+	b.volume, b.volumeIfSeparate = reassign.Capacity(b.dirs)
 	return b
 }
 
@@ -313,7 +313,7 @@ func (c *cluster) brokersWhere(meets func(*broker) bool) (ids []int32) {
 // Directories with the same total and free bytes count as one volume, and so do the empty disks of a new broker.
 // Brokers whose directories have the same sizes therefore all get the largest result among them. A broker to empty
 // does not count for the others, because its disks look like one when it is empty.
-func (c *cluster) volumes(toEmpty []int32) map[int32]int64 {
+func (c *cluster) volumes(toEmpty []int32, size func(*broker) int64) map[int32]int64 {
 	volumes := map[int32]int64{}
 	for id, b := range c.brokers {
 		if b.volume <= 0 && b.trouble == "" {
@@ -322,7 +322,7 @@ func (c *cluster) volumes(toEmpty []int32) map[int32]int64 {
 		for _, other := range c.brokers {
 			isPeer := other == b || !slices.Contains(toEmpty, other.id)
 			if isPeer && b.volume > 0 && slices.EqualFunc(b.dirs, other.dirs, haveSameSize) {
-				volumes[id] = max(volumes[id], other.volume)
+				volumes[id] = max(volumes[id], size(other))
 			}
 		}
 	}

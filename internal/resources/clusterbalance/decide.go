@@ -41,7 +41,28 @@ type work struct {
 // says why the goal is impossible.
 func decide(c *cluster, g goal, noted throttle.Rates) (*work, error) {
 	c.assumeCancellations(g.toEmpty)
-	w := &work{cluster: c, goal: g, options: optionsFor(c, g), rates: maps.Clone(noted), cramped: map[int32]string{}}
+	options := optionsFor(c, g)
+	w, err := newWork(c, g, options, noted)
+	if err != nil || len(g.Capacity) > 0 || !w.onlyEvensOut() {
+		return w, err
+	}
+
+	// Disks look like one when moves have emptied them, and the smaller share would undo these moves. So a cluster stays
+	// as it is if it is even for separate disks.
+	ifSeparate := c.volumes(g.toEmpty, func(b *broker) int64 { return b.volumeIfSeparate })
+	if maps.Equal(ifSeparate, options.Capacity) {
+		return w, nil
+	}
+	options.Capacity = ifSeparate
+	if other, err := newWork(c, g, options, noted); err != nil || other.preview.Replicas == 0 {
+		return other, err
+	}
+	return w, nil
+}
+
+// newWork returns the work for the planner's options.
+func newWork(c *cluster, g goal, options placement.Options, noted throttle.Rates) (*work, error) {
+	w := &work{cluster: c, goal: g, options: options, rates: maps.Clone(noted), cramped: map[int32]string{}}
 	maps.DeleteFunc(w.rates, func(id int32, _ [2]int64) bool { return c.isDown(id) })
 
 	w.isUnwell, w.holds = len(c.unwell(g)) > 0, w.findHolds()
@@ -68,7 +89,7 @@ func optionsFor(c *cluster, g goal) placement.Options {
 	options.Completion = c.completion
 	options.NegligibleBytes, options.AvoidWithoutRack = negligibleBytes, true
 	if len(g.Capacity) == 0 {
-		options.Capacity, options.EqualLeaders = c.volumes(g.toEmpty), true
+		options.Capacity, options.EqualLeaders = c.volumes(g.toEmpty, func(b *broker) int64 { return b.volume }), true
 	}
 
 	// The others would be evened out for a cluster that is another one after a restart.

@@ -3,6 +3,7 @@
 package clusterbalance
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,6 +32,24 @@ func TestEqualEmptyDisksTakeABroker(t *testing.T) {
 		t.Errorf("The replicas are %v; %v", replicasAfter(w), w.shortfalls)
 	}
 	expectSays(t, w, conditions{}, "0 -> 38")
+}
+
+// Broker 2 has three disks like the one of broker 1. Two of them are empty, so they look like one.
+func TestEmptiedDisksDoNotUndoABalance(t *testing.T) {
+	for onFirst, hasCopies := range map[int]bool{10: false, 20: true} {
+		d := onBrokers(2, onFirst, []int32{1})
+		d.lists = append(d.lists, slices.Repeat([][]int32{{2}}, 40-onFirst)...)
+
+		r := d.reading()
+		r.LogDirs[1].Dirs[0].UsableBytes = 70 * gib
+		for _, path := range []string{"/b", "/c"} {
+			r.LogDirs[1].Dirs = append(r.LogDirs[1].Dirs, kafkaapi.LogDir{Path: path, TotalBytes: 100 * gib, UsableBytes: 100 * gib})
+		}
+
+		if w := decideOn(t, r, defaults()); (w.bytesToCopy() > 0) != hasCopies {
+			t.Errorf("With %d of 40 replicas on broker 1, the balance ends at %v", onFirst, replicasAfter(w))
+		}
+	}
 }
 
 // The old disk of broker 2 is 92 % full, and its new one is empty.
