@@ -96,6 +96,8 @@ type partition struct {
 	described history[kafkaapi.PartitionDescription]
 	// changed is when its leader or the health of a replica last changed.
 	changed time.Time
+	// meddled is when another tool last began to move it.
+	meddled time.Time
 	// move is the reassignment in progress, cancelled the last one that was cancelled.
 	move, cancelled *move
 	// rests: nothing happens to it until an event or a request. That only saves time.
@@ -336,7 +338,8 @@ func (c *cluster) endMove(p *partition, gone []int32) {
 // beginForeignMove accepts a reassignment of another tool.
 func (c *cluster) beginForeignMove(p *partition, to []int32, m *move) {
 	c.beginMove(p, to, m)
-	p.changed, c.meddled = c.now, true
+	c.trace("Another tool moves %s", p)
+	p.changed, p.meddled, c.meddled = c.now, c.now, true
 	for _, id := range slices.Concat(p.adding, p.removing) {
 		c.brokers[id].reshuffled = c.now
 	}

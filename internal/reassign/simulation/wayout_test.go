@@ -16,13 +16,15 @@ const (
 	maxApplies = 40
 	// maxWays is how often the operator follows advice. A cluster can have several problems.
 	maxWays = 6
+	// patience is how many failures in a row the operator puts down to a cluster that is not quiet.
+	patience = 10
 )
 
 // finish applies until the plan is empty, while nothing else changes the cluster. After two failures in a row, the
-// operator takes one of the ways out that the messages name.
+// operator takes one of the ways out that the messages name. That takes longer beside a slow copy of another tool.
 func (o *operator) finish() {
 	var said acctest.Diagnostics
-	failures, ways := 0, 0
+	failures, excused, ways := 0, 0, 0
 
 	for range maxApplies {
 		time.Sleep(2 * time.Minute)
@@ -35,19 +37,24 @@ func (o *operator) finish() {
 		if said = plan.Diagnostics; hasChanges(plan) {
 			said = slices.Concat(said, o.applyPlan(plan, r, 0))
 		}
-		if failures++; len(said.Errors()) == 0 || !r.isUnchanged {
-			failures = 0
-		}
-		if failures < 2 {
-			continue
+		switch {
+		case len(said.Errors()) == 0:
+			failures, excused = 0, 0
+		case r.isUnchanged:
+			failures++
+		default:
+			failures, excused = 0, excused+1
 		}
 
 		named := o.waysOut(said.String())
+		if failures < 2 && (excused < patience || len(named) == 0) {
+			continue
+		}
 		if len(named) == 0 {
 			o.fail("an error names a way out", said)
 			return
 		}
-		if failures, ways = 0, ways+1; ways > maxWays {
+		if failures, excused, ways = 0, 0, ways+1; ways > maxWays {
 			o.fail("the way out works", said)
 			return
 		}
