@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 )
 
-// openReleasedState uses the state files that testdata/record.sh has recorded. The plan of the settled one is empty.
+// openReleasedState uses the state files that tools/record-state.sh has recorded. The plan of the settled one is empty.
 // With the other one, an apply finishes the reassignment that was interrupted, and removes its throttle.
 func openReleasedState(h harness, w *cli.Workspace, release string) {
 	topic := h.prefix + "events"

@@ -103,11 +103,7 @@ func followGuides(t *testing.T, w *cli.Workspace, cluster *testbed.Cluster) {
 // startConsumer reads a topic in a group, and counts the small records, which are those of the running producer. It
 // returns when the group has made Kafka create its internal topic.
 func (h harness) startConsumer(topic string) *atomic.Int64 {
-	client, err := h.Cluster.NewClient(kgo.ConsumeTopics(topic), kgo.ConsumerGroup("billing"))
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	h.t.Cleanup(client.Close)
+	client := h.Cluster.Client(h.t, kgo.ConsumeTopics(topic), kgo.ConsumerGroup("billing"))
 
 	var consumed atomic.Int64
 	go func() {
@@ -248,7 +244,7 @@ func breakBroker(h harness) {
 	h.Cluster.FailLogDir(h.t, 4, topic, int32(onBroker))
 	h.expectNoChanges(r, values{}).OneWarning(h.t).Expect(h.t, "Broker 4 has a failed log directory")
 
-	h.stop(4)
+	h.Cluster.TakeDown(h.t, 4)
 	h.expectNoChanges(r, values{}).OneWarning(h.t).Expect(h.t, "Broker 4 is down")
 
 	h.Provider["reassignment"] = values{"throttle_bytes_per_second": fast}
@@ -258,13 +254,6 @@ func breakBroker(h harness) {
 		h.t.Errorf("The replicas were %v and are %v", before.Lists, after.Lists)
 	}
 	h.expectNoChanges(r, emptied)
-}
-
-func (h harness) stop(broker int) {
-	h.t.Helper()
-	if err := errors.Join(h.Cluster.Stop(h.t.Context(), broker), h.Cluster.WaitBrokers(h.t.Context())); err != nil {
-		h.t.Fatal(err)
-	}
 }
 
 func (h harness) waitForCopy(topic string) {

@@ -66,7 +66,7 @@ func loseTarget(h harness) {
 	r := h.Create(typeName, values{"cordoned": []any{3, 4}})
 
 	h.interrupt(r, values{"cordoned": []any{3}}, topic)
-	h.stop(4)
+	h.Cluster.TakeDown(h.t, 4)
 
 	h.Provider["reassignment"] = values{"throttle_bytes_per_second": fast, "stall_timeout": "10s"}
 	emptied := values{"cordoned": []any{3}, "brokers_to_empty": []any{4}}
