@@ -154,7 +154,7 @@ func (s story) maintainBroker(demoted, restored string) {
 		s.t.Fatalf("After the demotion, the leaders are %v", leaders)
 	}
 
-	s.stop(2)
+	s.Cluster.TakeDown(s.t, 2)
 	s.plan().Exits(cli.NoChanges).Says("Broker 2 is down")
 	s.Cluster.Repair(s.t, 2)
 
