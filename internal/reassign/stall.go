@@ -152,7 +152,10 @@ func (t *task) mayCopy(m measurement, s Settings) bool {
 		_, down := m.down[id]
 		return !down && !slices.Contains(t.seen.InSyncReplicas, id)
 	}
+	isUnseen := func(id int32) bool { return m.silent[id] != nil && (id == t.seen.Leader || receives(id)) }
+
 	isDry := t.watch.isDry(max(s.StallTimeout/2, downTimeout)) // a throttled copy pauses between its fetches
+	isDry = isDry && !slices.ContainsFunc(append(t.Adding(), t.seen.Leader), isUnseen)
 	return t.seen.Leader >= 0 && slices.ContainsFunc(t.Adding(), receives) && !isDry
 }
 

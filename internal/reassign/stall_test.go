@@ -126,3 +126,17 @@ func TestUnknownSpaceIsNotAFullDisk(t *testing.T) {
 		t.Errorf("With %d bytes to copy: %q", moved.watch.missing, got)
 	}
 }
+
+// No measurement has shown a byte of the copy to broker 3 for five minutes. A broker that is silent hides them.
+func TestCopyOnASilentBrokerKeepsItsSlot(t *testing.T) {
+	start := time.Now()
+	moved := &task{Move: swap()[0], seen: kafkaapi.PartitionDescription{Leader: 1, InSyncReplicas: []int32{1, 2}}}
+	moved.watch.lastCopied, moved.watch.last = start, sample{at: start.Add(5 * time.Minute), known: true}
+
+	for silent, want := range map[int32]bool{1: true, 2: false, 3: true} {
+		m := measurement{LogDirs: LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: silent, Err: kafkaapi.ErrBrokerUnavailable}})}
+		if got := moved.mayCopy(m, Settings{StallTimeout: time.Minute}); got != want {
+			t.Errorf("While broker %d is silent, it may copy: %t", silent, got)
+		}
+	}
+}
