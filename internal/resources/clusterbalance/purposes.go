@@ -30,8 +30,9 @@ func (w *work) copiesByPurpose(p *partition) (copies [purposes]int) {
 
 	// Kafka rejects a new list with a cordoned broker, so its replica leaves with that of a broker to empty.
 	kept := p.target
-	if p.isOn(w.goal.toEmpty) {
-		kept = placement.Added(slices.Concat(w.goal.toEmpty, w.options.Cordoned), p.target)
+	if leaving := placement.Added(w.moves[p], p.target); hasAny(leaving, w.goal.toEmpty) {
+		mustLeave := placement.Added(w.moves[p], slices.Concat(w.goal.toEmpty, w.options.Cordoned))
+		kept = placement.Added(mustLeave, p.target)
 	}
 	copies[emptiesBroker] = min(len(p.target)-len(kept), rest)
 	rest -= copies[emptiesBroker]

@@ -31,6 +31,18 @@ func decideOn(t *testing.T, r reading, g goal) *work {
 	return w
 }
 
+// A partition can keep its replica on a broker to empty, and still have another one moved.
+func TestCopyEmptiesABrokerOnlyIfItsReplicaLeaves(t *testing.T) {
+	w := onBrokers(4, 1, []int32{1, 2}).decide(t, emptying(1))
+	p := w.topics[0].partitions[0]
+
+	for kept, isOptional := range map[int32]bool{1: true, 2: false} {
+		if w.moves[p] = []int32{kept, 3}; w.isOptional(p) != isOptional {
+			t.Errorf("The move to %v has the purposes %v", w.moves[p], w.copiesByPurpose(p))
+		}
+	}
+}
+
 func TestOnlyADeclaredCapacityAttractsLeaders(t *testing.T) {
 	d, g := ringOfThree(3, 10), defaults()
 	d.volumes[1] = 400
