@@ -96,8 +96,9 @@ type partition struct {
 	described history[kafkaapi.PartitionDescription]
 	// changed is when its leader or the health of a replica last changed.
 	changed time.Time
-	// meddled is when another tool last began to move it.
+	// meddled is when another tool last began to move it, and taken are the replicas that this move removes.
 	meddled time.Time
+	taken   []int32
 	// move is the reassignment in progress, cancelled the last one that was cancelled.
 	move, cancelled *move
 	// rests: nothing happens to it until an event or a request. That only saves time.
@@ -335,11 +336,17 @@ func (c *cluster) endMove(p *partition, gone []int32) {
 	p.adding, p.removing, p.move = nil, nil, nil
 }
 
+// hasJustLost reports whether another tool has removed a replica since the last poll. Kafka has no conditional
+// submission, so a list that keeps this replica makes a copy that no client has foreseen.
+func (p *partition) hasJustLost(id int32) bool {
+	return slices.Contains(p.taken, id) && time.Since(p.meddled) <= pollAge
+}
+
 // beginForeignMove accepts a reassignment of another tool.
 func (c *cluster) beginForeignMove(p *partition, to []int32, m *move) {
 	c.beginMove(p, to, m)
 	c.trace("Another tool moves %s", p)
-	p.changed, p.meddled, c.meddled = c.now, c.now, true
+	p.changed, p.meddled, p.taken, c.meddled = c.now, c.now, p.removing, true
 	for _, id := range slices.Concat(p.adding, p.removing) {
 		c.brokers[id].reshuffled = c.now
 	}

@@ -188,8 +188,7 @@ func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]in
 		default:
 			c.checkHealth(p, to)
 			c.checkMoveOfBalance(p, to)
-			// The throttle is for the replicas of the last poll, and Kafka has no conditional submission.
-			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0 && time.Since(p.meddled) > pollAge
+			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0 && !slices.ContainsFunc(to, p.hasJustLost)
 			c.beginMove(p, to, &move{began: time.Now(), throttled: isThrottled, known: c.apply, byBalance: c.apply.review != nil})
 			begun = append(begun, p)
 		}
