@@ -25,6 +25,12 @@ type measurement struct {
 	down map[int32]time.Time
 }
 
+// isSilent reports whether a broker has not responded, although it is not down.
+func (m measurement) isSilent(broker int32) bool {
+	_, isDown := m.down[broker]
+	return m.silent[broker] != nil && !isDown
+}
+
 // registeredBrokers returns nil if the cluster does not answer.
 func registeredBrokers(ctx context.Context, kafka Kafka) []kafkaapi.Broker {
 	all, _, err := kafka.RegisteredBrokers(ctx)

@@ -58,7 +58,7 @@ type stallWatch struct {
 	recent []sample
 	// falling: the last measurement found fewer bytes missing than the one before.
 	falling bool
-	// lastCopied is when the new replicas last grew.
+	// lastCopied is when the new replicas last grew, or a silent broker may have hidden that.
 	lastCopied time.Time
 	// atProgress is the measurement at the last progress, last the newest one.
 	atProgress, last sample
@@ -114,6 +114,9 @@ func (w *stallWatch) measure(t *task, m measurement) {
 	}
 	w.measuredAt, w.falling = m.at, false
 	w.findDown(t, m, m.at)
+	if slices.ContainsFunc(append(t.Adding(), t.seen.Leader), m.isSilent) {
+		w.lastCopied = m.at
+	}
 
 	s := sampleOf(t, m)
 	if !s.known {
@@ -152,10 +155,7 @@ func (t *task) mayCopy(m measurement, s Settings) bool {
 		_, down := m.down[id]
 		return !down && !slices.Contains(t.seen.InSyncReplicas, id)
 	}
-	isUnseen := func(id int32) bool { return m.silent[id] != nil && (id == t.seen.Leader || receives(id)) }
-
 	isDry := t.watch.isDry(max(s.StallTimeout/2, downTimeout)) // a throttled copy pauses between its fetches
-	isDry = isDry && !slices.ContainsFunc(append(t.Adding(), t.seen.Leader), isUnseen)
 	return t.seen.Leader >= 0 && slices.ContainsFunc(t.Adding(), receives) && !isDry
 }
 

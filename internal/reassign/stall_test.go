@@ -127,16 +127,22 @@ func TestUnknownSpaceIsNotAFullDisk(t *testing.T) {
 	}
 }
 
-// No measurement has shown a byte of the copy to broker 3 for five minutes. A broker that is silent hides them.
+// For five minutes, no measurement shows a byte of the copy to broker 3. A silent broker would hide them.
 func TestCopyOnASilentBrokerKeepsItsSlot(t *testing.T) {
-	start := time.Now()
-	moved := &task{Move: swap()[0], seen: kafkaapi.PartitionDescription{Leader: 1, InSyncReplicas: []int32{1, 2}}}
-	moved.watch.lastCopied, moved.watch.last = start, sample{at: start.Add(5 * time.Minute), known: true}
-
 	for silent, want := range map[int32]bool{1: true, 2: false, 3: true} {
-		m := measurement{LogDirs: LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: silent, Err: kafkaapi.ErrBrokerUnavailable}})}
-		if got := moved.mayCopy(m, Settings{StallTimeout: time.Minute}); got != want {
-			t.Errorf("While broker %d is silent, it may copy: %t", silent, got)
+		start := time.Now()
+		moved := &task{Move: swap()[0], seen: kafkaapi.PartitionDescription{Leader: 1, InSyncReplicas: []int32{1, 2}}}
+		moved.Topic = "orders"
+		moved.submitted(start)
+
+		responses := []kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: []kafkaapi.LogDir{holding(100, -1)}}, {Broker: 2}, {Broker: 3}}
+		moved.watch.measure(moved, measurement{at: start.Add(4 * time.Minute), LogDirs: LogDirsOf(responses)})
+		responses[silent-1] = kafkaapi.BrokerLogDirs{Broker: silent, Err: kafkaapi.ErrBrokerUnavailable}
+		moved.watch.measure(moved, measurement{at: start.Add(5 * time.Minute), LogDirs: LogDirsOf(responses)})
+
+		// The loop of a later job has measured nothing yet.
+		if got := moved.mayCopy(measurement{}, Settings{StallTimeout: time.Minute}); got != want {
+			t.Errorf("After broker %d was silent, it may copy: %t", silent, got)
 		}
 	}
 }
