@@ -196,10 +196,16 @@ func (o *operation) warnNotResettable(desired configset.Desired) {
 	}
 }
 
+// readBeforeCreate returns the configs that a create finds. A plan of many creates reads as a refresh of many does, and
+// Create reads again. A topic counts as missing only if no live broker knows it.
+func (o *operation) readBeforeCreate(ctx context.Context) kafkaapi.EntityConfigs {
+	opts := kafkaapi.DescribeConfigsOptions{}
+	return o.Run.Kafka.ConfirmMissing(ctx, o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, opts), opts)
+}
+
 // checkCreate warns about the configs that a create resets and has the brokers validate it.
 func (o *operation) checkCreate(ctx context.Context) {
-	// A plan of many creates reads as a refresh of many does. Create reads again.
-	current := o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, kafkaapi.DescribeConfigsOptions{})
+	current := o.readBeforeCreate(ctx)
 	o.current = &current
 	switch {
 	case isMissing(current.Err): // another resource may create the topic in the same apply

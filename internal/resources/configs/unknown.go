@@ -49,7 +49,7 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 		return
 	}
 
-	current := o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, kafkaapi.DescribeConfigsOptions{})
+	current := o.readBeforeCreate(ctx)
 	if isMissing(current.Err) {
 		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
 		return

@@ -14,6 +14,17 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
+// The brokers learn of a new topic one after the other. The first one that the plan asks does not know it yet.
+func TestCreateWarnsOfUndeclaredConfigsOfANewTopic(t *testing.T) {
+	b := newBench(t, configs{"flush.ms": "5000"})
+	b.rec.Next(kmsg.DescribeConfigs.Int16(), testbed.EditAnswer(func(response kmsg.Response) {
+		found := &response.(*kmsg.DescribeConfigsResponse).Resources[0]
+		found.ErrorCode, found.Configs = kerr.UnknownTopicOrPartition.Code, nil
+	}))
+
+	b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"})).Diagnostics.Expect(t, "Undeclared configs", "flush.ms")
+}
+
 // A create gives one warning, which names the topic and lists every undeclared config with its
 // value. Apply resets them in the request that sets the declared configs. It does not send configs
 // that already have the declared value.
