@@ -21,8 +21,7 @@ const (
 	Unchecked
 )
 
-// FillLimit is the percentage of a volume above which copies wait for the moves that free space. The rest is
-// for producers, because Kafka takes a full directory offline.
+// FillLimit is the planner's limit. Above it, copies wait for the moves that free space.
 const FillLimit = placement.FillLimit
 
 // below returns the bytes that the volume can take below a ceiling. They are negative if it is above it.

@@ -116,7 +116,7 @@ func TestBrokerThatIsDownIsNotBlamedOnTheChange(t *testing.T) {
 	planned := configs.Planned{Entity: kafkaapi.BrokerEntity(2)}
 	detail := notInspected(planned, &kafkaapi.BrokerError{Broker: 2, Live: []int32{1}}).Detail()
 
-	if !strings.Contains(detail, "not among the live brokers") || !strings.HasSuffix(detail, "wait until it is back, and run it again.") {
+	if !strings.Contains(detail, "not among the live brokers") || !strings.HasSuffix(detail, "wait until it is back, and then repeat the command.") {
 		t.Errorf("The error must name the state, and end with the advice to wait: %s", detail)
 	}
 }

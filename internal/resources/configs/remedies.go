@@ -64,7 +64,7 @@ func explain(err error, secrets []string) string {
 
 // ExplainDown returns the reason and the remedy for a broker that exists and does not answer.
 func ExplainDown(broker kafkaapi.Entity, err error, secrets []string) string {
-	return fmt.Sprintf("%s Start %s, or wait until it is back, and run it again.", diagnostics.Reason(err, secrets), broker)
+	return fmt.Sprintf("%s Start %s or wait until it is back, and then repeat the command.", diagnostics.Reason(err, secrets), broker)
 }
 
 // isStopped reports whether an error is about a broker that is registered and not live. Its id is right then.
