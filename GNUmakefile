@@ -38,7 +38,7 @@ export GOGC ?= 400
 # Tests wait for brokers, so two cores can run the tests of four packages.
 gotest = $(call tool,gotestsum) --format-icons=text --format-hide-empty-pkg $(if $(short),--hide-summary=skipped) \
   --jsonfile $(BIN)/test-events.json.$$$$ --post-run-command '$(BIN)/testreport $(if $(1),$(minimum))' -- \
-  -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 40m -p 4 -parallel $(PARALLEL)
+  -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 60m -p 4 -parallel $(PARALLEL)
 
 # The longest packages start first, so that none of them waits alone at the end.
 longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic \
