@@ -82,15 +82,13 @@ func TestChangedDefaultsLateWritesAndStoppedBroker(t *testing.T) {
 		b.tf.Apply(other.resource, other.declare(configs{"segment.ms": "3600000"}))
 		walk := b.tf.Walk() // a provider that connected while the broker was running
 		walk.Refresh(other.resource).None(t)
-		ctx, cancel := context.WithTimeout(t.Context(), visible)
-		defer cancel()
 		cluster.TakeDown(t, 1)
 		walk.Refresh(b.resource).None(t)
 		p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "7200000"}))
 		planned(t, p, acctest.Update, configs{"segment.ms": "7200000"})
 		b.tf.ApplyPlan(p).None(t)
 		b.tf.Empty(b.resource, b.declare(configs{"segment.ms": "7200000"}))
-		if err := cluster.Restart(ctx, 1); err != nil {
+		if err := cluster.Restart(t.Context(), 1); err != nil {
 			t.Fatal(err)
 		}
 		b.tf.Empty(b.resource, b.declare(configs{"segment.ms": "7200000"}))
