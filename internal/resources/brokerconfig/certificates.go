@@ -151,7 +151,7 @@ func (r rules) confirmReloads(ctx context.Context, planned configs.Planned, relo
 	var diags diag.Diagnostics
 	end := time.Now().Add(reloadTime)
 	for _, one := range reloads {
-		result := reloadResult{reload: one, rejection: r.validateFiles(ctx, planned, one.samePaths)}
+		result := reloadResult{reload: one, rejection: r.validateFiles(ctx, planned, one)}
 		if one.address != "" {
 			result = r.awaitCertificate(ctx, result, end)
 		}
@@ -160,30 +160,41 @@ func (r rules) confirmReloads(ctx context.Context, planned configs.Planned, relo
 	return diags
 }
 
-// validateFiles returns why the broker rejects the files under these paths, empty if it does not say so. It reads a
-// file for a validation only if the path is another text, so the request has "/dir/./file".
-func (r rules) validateFiles(ctx context.Context, planned configs.Planned, paths map[string]string) string {
-	if len(paths) == 0 || planned.Validation == runstate.ValidationOff {
+// probe returns the configs whose validation makes the broker read the files. It does that only if a path is another
+// text, so they have "/dir/./file". They repeat the written ones, because no read shows that the broker has a new password.
+func (r reload) probe(written map[string]string) map[string]string {
+	set := map[string]string{}
+	for key, value := range written {
+		if strings.HasPrefix(key, configset.ListenerPrefix(r.listener)+"ssl.") {
+			set[key] = value
+		}
+	}
+
+	for key, file := range r.samePaths {
+		i := strings.LastIndexAny(file, `/\`)
+		set[key] = file[:i+1] + "." + file[i:]
+	}
+	return set
+}
+
+// validateFiles returns why the broker rejects the files whose paths stay, empty if it does not say so.
+func (r rules) validateFiles(ctx context.Context, planned configs.Planned, one reload) string {
+	if len(one.samePaths) == 0 || planned.Validation == runstate.ValidationOff {
 		return ""
 	}
 	if can, _, err := r.CanValidate(ctx, planned.Entity, nil); !can || err != nil {
 		return ""
 	}
 
-	respelled := map[string]string{}
-	for key, file := range paths {
-		i := strings.LastIndexAny(file, `/\`)
-		respelled[key] = file[:i+1] + "." + file[i:]
-	}
-
-	err := r.Run.Kafka.AlterConfigs(ctx, []kafkaapi.Alteration{{Entity: planned.Entity, Set: respelled}}, true)[0].Err
+	probe := one.probe(planned.Change.Set)
+	err := r.Run.Kafka.AlterConfigs(ctx, []kafkaapi.Alteration{{Entity: planned.Entity, Set: probe}}, true)[0].Err
 	if !errors.Is(err, kafkaapi.ErrInvalidConfig) || !strings.Contains(err.Error(), "SSL") {
 		return ""
 	}
 
 	reason := err.Error()
-	for key, file := range respelled {
-		reason = strings.ReplaceAll(reason, file, paths[key])
+	for key, file := range one.samePaths {
+		reason = strings.ReplaceAll(reason, probe[key], file)
 	}
 	return reason
 }

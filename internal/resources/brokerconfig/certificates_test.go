@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"testing"
 	"time"
@@ -15,6 +16,17 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/certs"
 )
+
+// A broker that has not yet applied the new password would open the new file with the former one.
+func TestProbeOfTheFilesHasTheNewPassword(t *testing.T) {
+	const store = "listener.name.tls.ssl.keystore."
+	r := reload{listener: "TLS", samePaths: map[string]string{store + "location": "/etc/keys.p12"}}
+
+	got := r.probe(map[string]string{store + "password": "new", store + "location": "/etc/keys.p12", "num.io.threads": "9"})
+	if want := map[string]string{store + "password": "new", store + "location": "/etc/./keys.p12"}; !maps.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+}
 
 func TestWhichListenersAreCompared(t *testing.T) {
 	const location, same = "listener.name.tls.ssl.keystore.location", "map[listener.name.tls.ssl.keystore.location:/etc/keys.p12]"
