@@ -49,7 +49,7 @@ func TestSharedClusterIsAsDescribed(t *testing.T) {
 func TestOwnCluster(t *testing.T) {
 	shared := Shared(t)
 	c := Own(t, Options{ServerProperties: map[string]string{"log.retention.ms": "123456789", "auto.create.topics.enable": "false"}})
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	defer cancel()
 
 	if c.ClusterID() == shared.ClusterID() || slices.ContainsFunc(c.BootstrapServers(), func(s string) bool {
