@@ -318,7 +318,7 @@ func TestStartNamesTheLogWhereAPortIsTaken(t *testing.T) {
 	for name, ports := range map[string][]int{"all": all, "of the last broker": {0, 0, all[2]}} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("TMPDIR", t.TempDir()) // a failed start leaves its logs
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), startTimeout)
 			defer cancel()
 			_, err := Start(ctx, Options{Brokers: len(ports), Ports: ports})
 			if err == nil || !strings.Contains(err.Error(), "Address already in use") {
