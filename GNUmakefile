@@ -311,6 +311,7 @@ status: have-go $(BIN)/testbed ## Say which brokers run
 
 .PHONY: release-dry-run release-build
 release-dry-run: ## Build, sign and check this platform's release files, without publishing
+release-dry-run: platforms :=
 release-build: platforms := all
 release-build: ## The same for every platform of .goreleaser.yml
 release-dry-run release-build:
