@@ -265,3 +265,8 @@ func CostOf(before, after Assignment, sizes []int64) Cost {
 func Added[ID comparable](before, after []ID) []ID {
 	return slices.DeleteFunc(slices.Clone(after), func(id ID) bool { return slices.Contains(before, id) })
 }
+
+// HasAny reports whether a list has one of the brokers.
+func HasAny(list, brokers []int32) bool {
+	return slices.ContainsFunc(list, func(id int32) bool { return slices.Contains(brokers, id) })
+}

@@ -83,5 +83,5 @@ func (c Copies) KeptUnhealthy(wanted []int32) []int32 {
 }
 
 func (c Copies) keepsUnhealthyNewReplica(wanted []int32) bool {
-	return slices.ContainsFunc(c.KeptUnhealthy(wanted), func(id int32) bool { return slices.Contains(c.Adding, id) })
+	return HasAny(c.KeptUnhealthy(wanted), c.Adding)
 }

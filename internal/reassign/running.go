@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 // Listed has every reassignment that Kafka lists, by topic and partition, whoever has started it.
@@ -32,7 +33,7 @@ func changesAny(m Move, brokers []int32) bool {
 // Sources returns the brokers whose log directories show how much some reassignments copy to the receiving brokers.
 func Sources(moves []Move, receiving []int32) (brokers []int32) {
 	for _, m := range moves {
-		if slices.ContainsFunc(m.Adding(), func(id int32) bool { return slices.Contains(receiving, id) }) {
+		if placement.HasAny(m.Adding(), receiving) {
 			brokers = append(brokers, m.From...)
 		}
 	}

@@ -4,7 +4,6 @@ package throttle
 
 import (
 	"context"
-	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
@@ -31,10 +30,8 @@ func FindOwn(ctx context.Context, kafka Kafka, moves []Move, bytesPerSecond int6
 
 	for _, m := range moves {
 		entries := entriesOf(m)
-		hasAnyOf := func(brokers []int32) bool {
-			return slices.ContainsFunc(entries.brokers(), func(id int32) bool { return slices.Contains(brokers, id) })
-		}
-		if found[m.Topic].explicit().missing(entries).size() == 0 && hasAnyOf(same) && !hasAnyOf(other) {
+		brokers := entries.brokers()
+		if found[m.Topic].explicit().missing(entries).size() == 0 && placement.HasAny(brokers, same) && !placement.HasAny(brokers, other) {
 			own = append(own, m)
 		}
 	}

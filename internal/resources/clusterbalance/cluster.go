@@ -99,12 +99,7 @@ func (p *partition) isThrottled() bool {
 func (p *partition) isHealthy(id int32) bool { return !slices.Contains(p.unhealthy, id) }
 
 // isOn reports whether one of the brokers has a replica of the partition, or is getting one.
-func (p *partition) isOn(ids []int32) bool { return hasAny(p.target, ids) }
-
-// hasAny reports whether replicas are on one of the brokers.
-func hasAny(replicas, ids []int32) bool {
-	return slices.ContainsFunc(replicas, func(id int32) bool { return slices.Contains(ids, id) })
-}
+func (p *partition) isOn(ids []int32) bool { return placement.HasAny(p.target, ids) }
 
 func newCluster(r reading, keep configset.Globs) *cluster {
 	c := &cluster{brokers: map[int32]*broker{}, health: kafkaapi.NewHealth(r.Brokers, r.LogDirs), elects: r.elects}

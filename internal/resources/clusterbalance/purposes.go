@@ -30,7 +30,7 @@ func (w *work) copiesByPurpose(p *partition) (copies [purposes]int) {
 
 	// Kafka rejects a new list with a cordoned broker, so its replica leaves with that of a broker to empty.
 	kept := p.target
-	if leaving := placement.Added(w.moves[p], p.target); hasAny(leaving, w.goal.toEmpty) {
+	if leaving := placement.Added(w.moves[p], p.target); placement.HasAny(leaving, w.goal.toEmpty) {
 		mustLeave := placement.Added(w.moves[p], slices.Concat(w.goal.toEmpty, w.options.Cordoned))
 		kept = placement.Added(mustLeave, p.target)
 	}

@@ -87,7 +87,7 @@ func (w *work) follows(p *partition) bool {
 		return false
 	}
 
-	return hasAny(placement.Added(p.target, p.former), w.goal.toEmpty) && w.canEnd(p)
+	return placement.HasAny(placement.Added(p.target, p.former), w.goal.toEmpty) && w.canEnd(p)
 }
 
 // waitJobs returns a job of the executor for each topic with reassignments to follow.

@@ -39,7 +39,7 @@ func (w *work) planMoves() (plan placement.ClusterPlan, err error) {
 }
 
 // empties reports whether a partition that moves has a replica on a broker to empty.
-func (w *work) empties(t reassign.Transfer) bool { return hasAny(t.From, w.goal.toEmpty) }
+func (w *work) empties(t reassign.Transfer) bool { return placement.HasAny(t.From, w.goal.toEmpty) }
 
 // dropOptionalMoves removes the optional moves that do not fit.
 //
