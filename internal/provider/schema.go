@@ -244,7 +244,7 @@ func mskAttribute() schema.SingleNestedAttribute {
 				"Environment variable: `KAFKA_SASL_AWS_MSK_IAM_REGION`."),
 			"profile": textAttribute("AWS profile to take credentials from. Default: `AWS_PROFILE`, or the default credential chain. Environment " +
 				"variable: `KAFKA_SASL_AWS_MSK_IAM_PROFILE`."),
-			"role_arn": textAttribute("ARN of an IAM role to assume. Default: the provider signs with the credentials as it finds them. Environment variable: " +
+			"role_arn": textAttribute("ARN of an IAM role to assume. Default: the provider uses the credentials directly. Environment variable: " +
 				"`KAFKA_SASL_AWS_MSK_IAM_ROLE_ARN`."),
 			"external_id": textAttribute("External ID for assuming `role_arn`. Environment variable: `KAFKA_SASL_AWS_MSK_IAM_EXTERNAL_ID`."),
 			"access_key": secretAttribute("AWS access key ID. It takes precedence over `profile` and the default credential chain. " +
