@@ -231,7 +231,9 @@ func (w *work) mayChange(p *partition) bool {
 }
 
 // isCordoned reports whether a list has a cordoned broker. Kafka rejects such a list even in another order.
-func (w *work) isCordoned(replicas []int32) bool { return placement.HasAny(replicas, w.options.Cordoned) }
+func (w *work) isCordoned(replicas []int32) bool {
+	return placement.HasAny(replicas, w.options.Cordoned)
+}
 
 // elections returns the partitions whose first replica could lead them now, and does not.
 func (w *work) elections() kafkaapi.TopicPartitions {
