@@ -280,7 +280,7 @@ func (l Loss) Causes() string {
 		if len(c.brokers) > 0 {
 			var names []string
 			for _, id := range c.brokers {
-				names = append(names, fmt.Sprint("broker ", id))
+				names = append(names, placeOfValues(id))
 			}
 			line += " (" + strings.Join(names, ", ") + ")"
 		}
@@ -294,6 +294,14 @@ func (l Loss) Causes() string {
 		lines = append(lines, line)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// placeOfValues names a key of Inheritance.Brokers.
+func placeOfValues(broker int32) string {
+	if broker == AnyBroker {
+		return "on a running broker"
+	}
+	return fmt.Sprint("broker ", broker)
 }
 
 // joined returns the causes with the reasons of those whose values an earlier one already shows added to that one.
