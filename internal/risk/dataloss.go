@@ -280,7 +280,7 @@ func (l Loss) Causes() string {
 		if len(c.brokers) > 0 {
 			var names []string
 			for _, id := range c.brokers {
-				names = append(names, placeOfValues(id))
+				names = append(names, brokerName(id))
 			}
 			line += " (" + strings.Join(names, ", ") + ")"
 		}
@@ -296,10 +296,10 @@ func (l Loss) Causes() string {
 	return strings.Join(lines, "\n")
 }
 
-// placeOfValues names a key of Inheritance.Brokers.
-func placeOfValues(broker int32) string {
+// brokerName names a key of Inheritance.Brokers.
+func brokerName(broker int32) string {
 	if broker == AnyBroker {
-		return "on a running broker"
+		return "a running broker"
 	}
 	return fmt.Sprint("broker ", broker)
 }

@@ -75,7 +75,7 @@ func retentionCases() cases {
 			"a partition without a leader": {
 				given:  given{topic("orders", "", records(1, 0).on(3)), down(3)},
 				change: oneDay(),
-				want:   want{unchecked("unread_data_loss:orders", "Start the brokers", "7 days -> 1 day (on a running broker)", "(broker 3)")},
+				want:   want{unchecked("unread_data_loss:orders", "Start the brokers", "7 days -> 1 day (a running broker)", "(broker 3)")},
 			},
 		},
 	}
