@@ -52,7 +52,7 @@ func TestPlanJobThatCanOnlyReadWhileABrokerIsDown(t *testing.T) {
 		errorsOf(topic, configs{"retention.ms": "432000000"}).None(t)
 		errorsOf(topic, configs{"retention.bytes": "9000000"}).None(t)
 		errorsOf(topic, oneDay).One(t).Expect(t, "2,000 records (about 3.8 MiB)", "Risk: data_loss:"+topic)
-		errorsOf(topic, smaller).One(t).Expect(t, "Risk: data_loss:"+topic)
+		errorsOf(topic, smaller).One(t).Expect(t, "(about 3.9 MiB)", "Risk: data_loss:"+topic)
 	}
 
 	t.Log("Without the sizes of the logs, the plan still counts the records, and names the missing permission.")
@@ -60,14 +60,16 @@ func TestPlanJobThatCanOnlyReadWhileABrokerIsDown(t *testing.T) {
 		cluster.Grant(t, planUser, fmt.Sprintf("%s on Topic %q", operation, "*"))
 	}
 	errorsOf(replicated, oneDay).Expect(t, "up to 2,000 records.", "lacks DESCRIBE on Cluster", "Risk: unread_data_loss:"+replicated)
-	errorsOf(replicated, smaller).Expect(t, "did not check", "DESCRIBE on Cluster")
+	errorsOf(replicated, smaller).One(t).Expect(t, "Grant DESCRIBE on Cluster", "Risk: unread_data_loss:"+replicated)
 
 	cluster.Grant(t, planUser, "DESCRIBE on Cluster", "DESCRIBE_CONFIGS on Cluster", `DESCRIBE on Group "*"`)
 	expectVerdicts(replicated)
 	expectVerdicts(single)
 
 	t.Log("The new leader gives the same verdicts. A topic without a leader is not taken for empty.")
+	cluster.WaitInSync(t, 2)
 	cluster.TakeDown(t, 1)
+	cluster.WaitLocalStart(t, 2500, replicated)
 	expectVerdicts(replicated)
-	errorsOf(single, oneDay).One(t).Expect(t, "partition 0 has no leader", "Risk: unread_data_loss:"+single)
+	errorsOf(single, oneDay).One(t).Expect(t, "partition 0 has no leader", "(a running broker)", "Risk: unread_data_loss:"+single)
 }
