@@ -3,7 +3,6 @@
 package tiered_test
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -56,9 +55,7 @@ func TestPlanJobThatCanOnlyReadWhileABrokerIsDown(t *testing.T) {
 	}
 
 	t.Log("Without the sizes of the logs, the plan still counts the records, and names the missing permission.")
-	for _, operation := range []string{"DESCRIBE", "DESCRIBE_CONFIGS"} {
-		cluster.Grant(t, planUser, fmt.Sprintf("%s on Topic %q", operation, "*"))
-	}
+	cluster.Grant(t, planUser, `DESCRIBE on Topic "*"`, `DESCRIBE_CONFIGS on Topic "*"`)
 	errorsOf(replicated, oneDay).Expect(t, "up to 2,000 records.", "lacks DESCRIBE on Cluster", "Risk: unread_data_loss:"+replicated)
 	errorsOf(replicated, smaller).One(t).Expect(t, "Grant DESCRIBE on Cluster", "Risk: unread_data_loss:"+replicated)
 
