@@ -96,10 +96,13 @@ func (e *Error) Error() string {
 		text += ": " + display.OneLine(message)
 	}
 	if e.Permission != "" {
-		text += " (missing permission: " + e.Permission + ")"
+		text += " (" + MissingPermission + e.Permission + ")"
 	}
 	return text
 }
+
+// MissingPermission precedes the permission in the text of an Error.
+const MissingPermission = "missing permission: "
 
 // Is matches the errors above by code.
 func (e *Error) Is(target error) bool {

@@ -22,7 +22,7 @@
 //	an old broker    unregister.go; views.go: whether all brokers agree, and whether they hide topics
 //	a large refresh  prefetch.go: reads before they are asked for; listing.go: all objects of a kind at once
 //	many moves       recentlogdirs.go, movehistory.go: reads for one topic that serve others
-//	all brokers      allbrokers.go asks them in parallel
+//	all brokers      allbrokers.go asks them in parallel; agreed.go: until none lags
 //	writes           retry.go: repeats a write until it has an outcome, and waits until brokers show it
 //	the protocol     api.go: how each of these files describes its requests
 //	errors           brokererrors.go

@@ -182,6 +182,8 @@ func (s *server) PlanResourceChange(ctx context.Context, req *tfprotov6.PlanReso
 func (s *server) ApplyResourceChange(ctx context.Context, req *tfprotov6.ApplyResourceChangeRequest) (*tfprotov6.ApplyResourceChangeResponse, error) {
 	s.command().SawApply()
 	defer s.command().SawApplyEnd()
+	ctx, end := s.command().BeginWrite(ctx)
+	defer end()
 
 	resp, err := serve(ctx, s, req, s.frameworkServer.ApplyResourceChange)
 	if err == nil {

@@ -280,3 +280,11 @@ func OutagesNotRead(change ACLChange, reason string) []Finding {
 	object := "acl/" + acl.scope().object()
 	return []Finding{NotChecked(Outage, object, "whether a change of ACLs stops applications", reason).Quietly()}
 }
+
+// UnnamedObjects returns the objects that a finding about a new ACL has in a plan that does not know all its attributes.
+func (a ACL) UnnamedObjects(f Finding) []string {
+	if strings.HasPrefix(f.Object, "first-acl/") {
+		return []string{"first-acl/" + scope{}.object()}
+	}
+	return []string{"deny/" + scope{}.object(), "deny/" + a.scope().object()}
+}

@@ -29,6 +29,8 @@ type Finding struct {
 	Detail  string
 	// Quiet says that the finding is shown only if it fails the plan.
 	Quiet bool
+	// IsDenied says that a check lacks a fact because the principal may not read it.
+	IsDenied bool
 
 	// stateNotRead is the State.NotRead of a note about one topic, for the note of a default that takes its place.
 	stateNotRead string
@@ -66,7 +68,12 @@ func NotChecked(name Name, object, question, reason string) Finding {
 func (f Finding) IsNotChecked() bool { return f.Summary == notCheckedSummary }
 
 // AsNote returns the note that takes the place of a finding of NotChecked, for a check that passes without its facts.
-func (f Finding) AsNote() Finding { return Note("Plan passes without one of its checks", f.Detail) }
+func (f Finding) AsNote() Finding { return Note(skippedSummary, f.Detail) }
+
+const skippedSummary = "Plan passes without one of its checks"
+
+// IsSkipped reports whether AsNote made the finding.
+func (f Finding) IsSkipped() bool { return f.Summary == skippedSummary }
 
 // Quietly marks a finding about a value that is not known until the apply. Few values cause an outage, so a
 // warning about each unknown one would be noise.

@@ -39,6 +39,24 @@ func (l Layers) With(level Level, key, value string) Layers {
 	return l
 }
 
+// After returns a copy with an edit. A config that no other level has is unknown after its reset.
+func (l Layers) After(e Edit) Layers {
+	for key, value := range e.Set {
+		l = l.With(e.Level, key, value)
+	}
+	for _, key := range e.Reset {
+		if !l.Has(key) {
+			continue
+		}
+		l[e.Level] = maps.Clone(l[e.Level])
+		delete(l[e.Level], key)
+		if !l.Has(key) {
+			l = l.With(StaticLevel, key, Unknown)
+		}
+	}
+	return l
+}
+
 // LayerKeys returns the configs of a topic that any rule reads.
 func LayerKeys() []string { return slices.Clone(layerKeys) }
 

@@ -21,7 +21,7 @@ func (f *Facts) AllTopics(ctx context.Context) (names []string, reason string) {
 		sizes, err := f.PartitionSizes(ctx)
 		names := slices.AppendSeq(slices.Clone(listed.names), maps.Keys(sizes))
 		slices.Sort(names)
-		return topicNames{slices.Compact(names), cmp.Or(listed.notRead, notRead(err))}
+		return topicNames{f.withoutCreated(ctx, slices.Compact(names)), cmp.Or(listed.notRead, notRead(err))}
 	})
 	return found.names, found.notRead
 }

@@ -61,7 +61,7 @@ func (c *BrokerConfigs) record(f *Facts) {
 	c.inheritance = risk.Inheritance{Brokers: map[int32]risk.Layers{}, Planned: c.edit()}
 	for _, broker := range c.Brokers {
 		id, _ := broker.Entity.BrokerID()
-		c.inheritance.Brokers[id] = layersOf(broker.EntityConfigs)
+		c.inheritance.Brokers[id] = layersOf(broker.EntityConfigs).After(c.assumed())
 	}
 
 	c.earlier = f.planBrokerEdit(c.inheritance.Planned)

@@ -39,7 +39,7 @@ func (e earlierChanges) edits(topic string) []risk.Edit {
 
 // planTopicEdit records an edit of a topic's configs.
 func (f *Facts) planTopicEdit(topic string, edit risk.Edit) earlierChanges {
-	p := &f.changes
+	p := f.changes
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -55,7 +55,7 @@ func (f *Facts) planTopicEdit(topic string, edit risk.Edit) earlierChanges {
 
 // planReplicas records a change of a topic's replicas.
 func (f *Facts) planReplicas(change risk.ReplicaChange) earlierChanges {
-	p := &f.changes
+	p := f.changes
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -67,7 +67,7 @@ func (f *Facts) planReplicas(change risk.ReplicaChange) earlierChanges {
 
 // planBrokerEdit records an edit of a broker's configs or of the cluster default.
 func (f *Facts) planBrokerEdit(edit risk.Edit) earlierChanges {
-	p := &f.changes
+	p := f.changes
 	p.mu.Lock()
 	defer p.mu.Unlock()
 

@@ -79,8 +79,12 @@ func Check(ctx context.Context, f *Facts, change Change) []risk.Finding {
 func (c check) run(ctx context.Context, f *Facts, change Change) []risk.Finding {
 	findings := c.judge(ctx, f, change)
 	for i, finding := range findings {
-		if finding.IsNotChecked() && c.ifUnread == notes {
+		switch {
+		case !finding.IsNotChecked():
+		case c.ifUnread == notes:
 			findings[i] = finding.AsNote()
+		case namesPermission(finding.Detail):
+			findings[i].IsDenied = true
 		}
 	}
 

@@ -7,6 +7,7 @@
 //	check.go          Change, and how a check of the list runs
 //	changes.go        the changes of configs and replicas that add up in one plan
 //	facts.go          Facts: the data that one plan reads once
+//	apply.go          ApplyFacts: the facts for the writes that an apply judges itself
 //	cluster.go        the requests that Facts may send
 //
 // Each kind of change has a file with the functions of its checks: topicconfigs.go, brokerconfigs.go, newconfigs.go,

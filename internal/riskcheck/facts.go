@@ -3,6 +3,9 @@
 package riskcheck
 
 import (
+	"context"
+	"sync/atomic"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -15,7 +18,7 @@ type Facts struct {
 	kafka    cluster
 	settings Settings
 
-	changes      plannedChanges
+	changes      *plannedChanges
 	replacements plannedReplacements
 
 	aclChanges       plannedACLs
@@ -36,6 +39,9 @@ type Facts struct {
 	logs         knownTopics[risk.Logs]
 	quotas       lazy.Cell[allQuotas]
 
+	// deniesBrokers says that the principal may not describe the configs of brokers.
+	deniesBrokers atomic.Bool
+
 	allTopics       lazy.Cell[topicNames]
 	allTopicConfigs lazy.Cell[allTopicConfigs]
 	allPartitions   lazy.Cell[map[string]kafkaapi.TopicDescription]
@@ -54,6 +60,8 @@ type Settings struct {
 	// IsOnePlan reports whether the error of one resource certainly stops all others, so that they need not repeat it.
 	// Without it, they do.
 	IsOnePlan func() bool
+	// HasCreated reports whether this apply has created a topic. It is nil in a plan.
+	HasCreated func(ctx context.Context, topic string) bool
 }
 
 // NewFacts returns facts that have read nothing yet. kafka is nil while the cluster's address is unknown.
@@ -61,5 +69,5 @@ func NewFacts(kafka *kafkaapi.Client, settings Settings) *Facts {
 	if kafka == nil {
 		return &Facts{settings: settings}
 	}
-	return &Facts{kafka: realCluster{kafka}, settings: settings}
+	return &Facts{kafka: realCluster{kafka}, settings: settings, changes: new(plannedChanges)}
 }

@@ -41,8 +41,7 @@ func (f *Facts) groups(ctx context.Context) groupIndex {
 		index := indexGroups(groups)
 		index.notRead = notRead(err)
 		if denied, ok := errors.AsType[*kafkaapi.Error](err); ok && denied.Permission != "" {
-			index.notRead = fmt.Sprintf("the principal lacks %s, so brokers may hide groups. "+
-				`It needs both DESCRIBE on Cluster and DESCRIBE on Group "*".`, denied.Permission)
+			index.notRead = fmt.Sprintf("the principal lacks %s, so brokers may hide groups. %s", denied.Permission, needsAllGroups)
 		}
 		return index
 	})

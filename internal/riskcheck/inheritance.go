@@ -7,6 +7,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -19,13 +20,27 @@ type describedTopic struct {
 	configs     kafkaapi.EntityConfigs
 	partitions  kafkaapi.TopicDescription
 	inheritance risk.Inheritance
+	// hidesDefaults says that all its brokers answer, and that the principal may not read their own configs.
+	hidesDefaults bool
+}
+
+// markDenied marks the findings about an inherited value that only a permission would show.
+func (t describedTopic) markDenied(findings []risk.Finding) []risk.Finding {
+	for i, f := range findings {
+		findings[i].IsDenied = t.hidesDefaults && f.IsNotChecked() && strings.Contains(f.Detail, risk.Unknown)
+	}
+	return findings
 }
 
 // TopicConfigs returns a topic with the values of each broker that has a replica. The description of a topic has the
 // defaults of the broker that answers, but each replica uses those of its own broker.
-func (f *Facts) TopicConfigs(ctx context.Context, entity kafkaapi.Entity, edit risk.Edit) describedTopic {
-	options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.LayerKeys()}
-	topic := describedTopic{configs: f.kafka.PrefetchedConfigs(ctx, entity, options)}
+func (f *Facts) TopicConfigs(ctx context.Context, c *TopicConfigs) (topic describedTopic) {
+	entity := c.Entity
+	if c.Present != nil {
+		topic.configs = *c.Present
+	} else {
+		topic.configs = f.kafka.PrefetchedConfigs(ctx, entity, kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.LayerKeys()})
+	}
 	if topic.configs.Err != nil {
 		return topic
 	}
@@ -38,7 +53,10 @@ func (f *Facts) TopicConfigs(ctx context.Context, entity kafkaapi.Entity, edit r
 	}
 
 	inheritance, down := f.BrokersOf(ctx, topic.configs, all)
-	inheritance.Planned = edit
+	inheritance.Planned = c.edit()
+	inheritance.Own = risk.Layers{risk.TopicLevel: inheritance.Own}.After(c.assumed())[risk.TopicLevel]
+	topic.hidesDefaults = len(down) == 0 && f.deniesBrokers.Load()
+
 	like := inheritance.Brokers[slices.Min(slices.Collect(maps.Keys(inheritance.Brokers)))]
 	for _, id := range down {
 		inheritance.AddDownBroker(id, like, slices.Contains(offline, id))
@@ -112,6 +130,9 @@ func (f *Facts) layersAt(ctx context.Context, topic kafkaapi.Entity, base risk.L
 
 	found := f.brokerLayers.Of(id).Value(func() brokerLayers {
 		found, err := read(kafkaapi.BrokerEntity(id), nil)
+		if errors.Is(err, kafkaapi.ErrNotAuthorized) {
+			f.deniesBrokers.Store(true)
+		}
 		if err != nil && !found.IsDown {
 			found, _ = read(topic, risk.LayerKeys())
 		}

@@ -18,6 +18,8 @@ type Configs struct {
 	Entity kafkaapi.Entity
 	// Change may have the value risk.Unknown.
 	Change configset.Change
+	// Assumed counts as made before Change, and is not judged. Only an apply has it.
+	Assumed configset.Change
 	// Hidden are the keys whose old and new values must not be shown, and Secrets are the declared values of these keys.
 	Hidden, Secrets []string
 	// Request tells this request to plan a resource from all others.
@@ -59,6 +61,9 @@ func (c Configs) edit() risk.Edit {
 	}
 	return edit
 }
+
+// assumed is edit for Assumed.
+func (c Configs) assumed() risk.Edit { return Configs{Entity: c.Entity, Change: c.Assumed}.edit() }
 
 // layerKey returns the name that a config of a topic or a broker has in risk.Layers, and false if it has none.
 func layerKey(entity kafkaapi.Entity, name string) (string, bool) {

@@ -82,7 +82,9 @@ func (s scenario) run(t *testing.T, c check) {
 	}
 }
 
-func (c *fakeCluster) facts() *Facts { return &Facts{kafka: c, settings: c.settings} }
+func (c *fakeCluster) facts() *Facts {
+	return &Facts{kafka: c, settings: c.settings, changes: new(plannedChanges)}
+}
 
 // planned adds the facts to a change that its resource reads itself.
 func (c *fakeCluster) planned(change Change) Change {

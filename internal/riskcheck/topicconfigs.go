@@ -19,6 +19,8 @@ type TopicConfigs struct {
 	// Replicas is the planned replication factor if the apply completes the copies before it raises
 	// min.insync.replicas, otherwise 0.
 	Replicas int
+	// Present has the configs of the topic with their synonyms, if the resource has just read them.
+	Present *kafkaapi.EntityConfigs
 
 	earlier earlierChanges
 	topic   lazy.Cell[describedTopic]
@@ -42,12 +44,12 @@ func (c *TopicConfigs) offline(reason string) []risk.Finding {
 func (c *TopicConfigs) withTopic(
 	ctx context.Context, f *Facts, read func(describedTopic) []risk.Finding, unread func(object, title, reason string) risk.Finding,
 ) []risk.Finding {
-	topic := c.topic.Value(func() describedTopic { return f.TopicConfigs(ctx, c.Entity, c.edit()) })
+	topic := c.topic.Value(func() describedTopic { return f.TopicConfigs(ctx, c) })
 	topic.inheritance.Others = c.earlier.edits(c.Entity.Name)
 
 	switch err := topic.configs.Err; {
 	case err == nil:
-		return read(topic)
+		return topic.markDenied(read(topic))
 	case errors.Is(err, kafkaapi.ErrUnknownTopic):
 		return nil
 	default:

@@ -251,7 +251,7 @@ func (f *Facts) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
 			uses = append(uses, risk.Use{Topic: topic, Seen: fmt.Sprintf("Topic %q got a record %s.", topic, w.LastWrite())})
 		case w.NotRead != "" && topic == kafkaapi.UnprotectedTopic:
 			uses = append(uses, risk.Use{Topic: "*",
-				NotRead: `the principal may not describe all topics. It needs DESCRIBE on Topic "*".`})
+				NotRead: "the principal may not describe all topics. " + needsAllTopics})
 		case w.NotRead != "":
 			isPrefix := slices.ContainsFunc(acls, func(acl risk.ACL) bool { return acl.IsPattern() && acl.ResourceName == topic })
 			uses = append(uses, risk.Use{Topic: topic, TopicIsPrefix: isPrefix, NotRead: w.NotRead})
@@ -302,7 +302,7 @@ type topicNames struct {
 func (f *Facts) topicNames(ctx context.Context) topicNames {
 	return f.allTopicNames.Value(func() topicNames {
 		names, err := f.kafka.TopicNames(ctx)
-		return topicNames{names, notRead(err)}
+		return topicNames{f.withoutCreated(ctx, names), notRead(err)}
 	})
 }
 
@@ -373,7 +373,7 @@ func (f *Facts) transactions(ctx context.Context, acl risk.ACL) (active []string
 
 	may, err := f.kafka.MayDescribeTransactionalID(ctx, acl.ResourceName)
 	if err == nil && !may {
-		return active, `brokers hide transactional IDs from the principal. It needs DESCRIBE on TransactionalID "*".`
+		return active, "brokers hide transactional IDs from the principal. " + needsAllIDs
 	}
 	return active, notRead(err)
 }

@@ -42,7 +42,7 @@ type Command struct {
 
 	// firstRequest has, for each existing resource, the token of its plan if that came before its refresh.
 	firstRequest sync.Map
-	// discarded has the tokens of the plans that Terraform repeats.
+	// discarded has the tokens of the plans that Terraform repeats, and of the writes that have ended.
 	discarded sync.Map
 
 	current currentPlan
@@ -131,6 +131,13 @@ func (c *Command) isDiscarded(o Owner) bool {
 
 // SawApply records that Terraform applies a resource or invokes an action.
 func (c *Command) SawApply() { c.applying.Store(true) }
+
+// BeginWrite returns the context for the apply of a resource. Until end is called, the change that RecheckRisks has
+// judged for it adds up with those of other resources. Afterwards, brokers show it, or it was not made.
+func (c *Command) BeginWrite(ctx context.Context) (_ context.Context, end func()) {
+	token := rand.Text()
+	return context.WithValue(ctx, planTokenKey{}, token), func() { c.discarded.Store(token, true) }
+}
 
 // SawImport records an import.
 func (c *Command) SawImport() { c.importing.Store(true) }

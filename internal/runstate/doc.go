@@ -12,4 +12,5 @@
 //	balance.go   the topics that kafka_cluster_balance and other resources of one configuration both move
 //	copies.go    the disk space that the moves of several resources need together
 //	risks.go     the checks of package riskcheck, and their findings as warnings and errors
+//	recheck.go   the check right before a write whose effect the plan may not have shown
 package runstate

@@ -27,8 +27,9 @@ type Plan struct {
 	// BrokerValidation says whether brokers validate changes of their configs.
 	BrokerValidation lazy.Cell[BrokerValidation]
 
-	copies reassign.Planned
-	facts  lazy.Cell[*riskcheck.Facts]
+	copies     reassign.Planned
+	facts      lazy.Cell[*riskcheck.Facts]
+	applyFacts lazy.Cell[*riskcheck.ApplyFacts]
 }
 
 // RefreshedBalance is the cluster as a refresh has read it.

@@ -28,14 +28,16 @@ func (r *Run) CheckRisks(ctx context.Context, change riskcheck.Change) diag.Diag
 	return r.Report(riskcheck.Check(ctx, r.Plan().facts.Value(r.newFacts), change)...)
 }
 
-func (r *Run) newFacts() *riskcheck.Facts {
-	return riskcheck.NewFacts(r.Kafka, riskcheck.Settings{
+func (r *Run) newFacts() *riskcheck.Facts { return riskcheck.NewFacts(r.Kafka, r.riskSettings()) }
+
+func (r *Run) riskSettings() riskcheck.Settings {
+	return riskcheck.Settings{
 		Offline:     r.Offline,
 		Protected:   r.ProtectedPrincipals,
 		Policy:      r.Risks,
 		IsDiscarded: func(request string) bool { return r.Command.isDiscarded(Owner{Token: request}) },
 		IsOnePlan:   r.Command.isCertainlyOnePlan,
-	})
+	}
 }
 
 // Report returns findings as warnings, or as errors if fail_on_risks and accept_risks say so.
@@ -46,30 +48,16 @@ func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 		case f.IsNote():
 			diags.AddWarning(f.Summary, f.Detail)
 		case r.Risks.Fails(f) && !r.Command.isCertainlyApply():
-			diags.Append(stop(f, r.howToAccept(f)))
+			diags.Append(stop(f, r.stopsPlan()+" "+r.howToAccept(f)))
 		case !f.Quiet:
-			diags.AddWarning(f.Summary, f.Detail+"\n\n"+r.acceptedLine(f)+"Risk: "+f.ID())
+			diags.Append(r.warning(f))
 		}
 	}
 	return diags
 }
 
-// RecheckRisks returns the errors for changes that an apply has computed itself, so that no plan has checked them. It
-// reads the facts again, because the apply may have changed them.
-func (r *Run) RecheckRisks(ctx context.Context, changes ...riskcheck.Change) (diags diag.Diagnostics) {
-	if len(r.Risks.FailOn) == 0 {
-		return nil
-	}
-
-	facts := r.newFacts()
-	for _, change := range changes {
-		for _, f := range riskcheck.Check(ctx, facts, change) {
-			if r.Risks.Fails(f) {
-				diags.Append(stop(f, "fail_on_risks stops the moves that this apply has computed. Plan again."))
-			}
-		}
-	}
-	return diags
+func (r *Run) warning(f risk.Finding) diag.Diagnostic {
+	return diag.NewWarningDiagnostic(f.Summary, f.Detail+"\n\n"+r.acceptedLine(f)+"Risk: "+f.ID())
 }
 
 // riskError is the error with which fail_on_risks stops a change.
@@ -91,10 +79,17 @@ func IsInvalid(diags diag.Diagnostics) bool {
 	})
 }
 
+func (r *Run) stopsPlan() string {
+	if r.Command.announcesApply && r.Command.expected != expectsEither {
+		return "fail_on_risks stops this plan."
+	}
+	return "fail_on_risks stops this plan. If you were applying a saved plan, plan again."
+}
+
 func (r *Run) howToAccept(f risk.Finding) string {
 	remedy := fmt.Sprintf("To make the change anyway, add %s to accept_risks or KAFKA_ACCEPT_RISKS.",
 		diagnostics.QuoteHCL(r.Risks.Proposal(f)))
-	return strings.Join(slices.Concat([]string{"fail_on_risks stops this plan."}, r.Risks.Lapsed(f), []string{remedy}), " ")
+	return strings.Join(append(r.Risks.Lapsed(f), remedy), " ")
 }
 
 // acceptedLine returns the line by which pipelines tell an accepted risk from others, or "".

@@ -26,6 +26,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -44,7 +45,9 @@ type Resource struct{ shared.Object[model] }
 
 // New returns an unconfigured resource.
 func New() resource.Resource {
-	return &Resource{shared.Object[model]{TypeName: "kafka_acl", Kind: kind{}, Needs: needs, Remedy: remedy}}
+	r := &Resource{shared.Object[model]{TypeName: "kafka_acl", Kind: kind{}, Needs: needs, Remedy: remedy}}
+	r.Recheck = r.recheck
+	return r
 }
 
 const needs = "Prefixed ACLs need Kafka 2.0 or later. If the platform has no Kafka ACLs, grant access with its own tool."
@@ -196,6 +199,22 @@ func (r *Resource) checkRisks(ctx context.Context, before, after kafkaapi.ACL) d
 		return nil
 	}
 	return r.Run.CheckRisks(ctx, &riskcheck.ACL{Before: before, After: after, IsInState: r.Run.Managed(key(after)).IsInState()})
+}
+
+// recheck judges a new ACL, which changes the access to resources that exist.
+func (r *Resource) recheck(ctx context.Context, _, plan, former model) (result shared.Rechecked[model]) {
+	if !r.Run.RechecksCreates() {
+		return result
+	}
+	r.Run.ApplyFacts().Start.ACLs(ctx) // before any write changes them
+
+	added := plan.acl()
+	isOfCreatedTopic := added.ResourceType == "Topic" && !risk.ACL(added).IsPattern() && r.Run.HasCreated(ctx, added.ResourceName)
+	if former.acl() == (kafkaapi.ACL{}) && !isOfCreatedTopic {
+		changes := []riskcheck.Change{&riskcheck.ACL{After: added}}
+		result.Diagnostics = r.Run.RecheckRisks(ctx, runstate.Write{Kind: runstate.AccessTakeover, Changes: changes})
+	}
+	return result
 }
 
 // kind has the requests for ACLs.

@@ -107,7 +107,8 @@ func (a *applying) prepare(ctx context.Context) bool {
 	a.now, err = read(ctx, a.kafka, a.Topic, expected)
 	if (err == nil || a.now.isUnlisted(err)) && (a.Planned.Assignment.IsUnknown() || a.now.hidden) && a.clusterAssigns(a.now) {
 		a.byCount = true
-		return true
+		a.recheckCount(ctx)
+		return !a.diags.HasError()
 	}
 
 	a.wanted = assignmentOf(a.Planned.Assignment)
@@ -130,6 +131,9 @@ func (a *applying) prepare(ctx context.Context) bool {
 		if may, err := a.kafka.MayAlterCluster(ctx); err == nil && !may {
 			a.diags.AddError(a.failure(), "Moving replicas needs ALTER on Cluster, which the principal of this provider lacks. "+a.effect()+" Grant it, or connect as another principal.")
 		}
+	}
+	if ok {
+		a.recheck(ctx, c)
 	}
 	return !a.diags.HasError()
 }
@@ -322,6 +326,9 @@ func (a *applying) reassign(ctx context.Context) ([]int32, error) {
 		AnyHealth:      a.skips(checkUnhealthy),
 		AnyBroker:      a.skips(checkOfflineBroker),
 	})
+	if len(moves) > 0 {
+		a.run.ApplyFacts().Expire() // they may have the former replicas
+	}
 	a.Private.Unthrottle, a.Private.Former = false, map[int32][]int32{}
 	for _, move := range moves {
 		if slices.Contains(outcome.InFlight, move.Partition) && !move.IsForeign {

@@ -224,10 +224,13 @@ func describeMinInSync(ctx context.Context, kafka Kafka, topic string) (kafkaapi
 
 // warnOfMinInSync reports if producers with acks=all fail while replicas are copied, or with one replica less.
 func (p *operation) warnOfMinInSync(ctx context.Context, c comparison) {
-	if p.skips(checkMinInSync) || !p.run.ChecksRisks() {
-		return
+	if !p.skips(checkMinInSync) && p.run.ChecksRisks() {
+		p.diags.Append(p.run.CheckRisks(ctx, p.minInSyncChange(ctx, c))...)
 	}
+}
 
+// minInSyncChange describes the change to the check of min.insync.replicas.
+func (p *operation) minInSyncChange(ctx context.Context, c comparison) riskcheck.Change {
 	change, err := &riskcheck.Replicas{ReplicaChange: p.replicaChange(c), PlannedMinimum: int64(c.minInSync)}, c.minInSyncErr
 	change.Request = runstate.PlanToken(ctx)
 	if err == nil && change.MovesReplicas() {
@@ -240,7 +243,7 @@ func (p *operation) warnOfMinInSync(ctx context.Context, c comparison) {
 	if shrunk := c.fewerReplicas(c.minInSync + 1); len(shrunk) > 0 && shrunk[0] < len(c.target) {
 		change.Fewer = []risk.ReplicaCount{{Topic: p.Topic, Partition: int32(shrunk[0]), Replicas: int64(len(c.wanted[shrunk[0]]))}}
 	}
-	p.diags.Append(p.run.CheckRisks(ctx, change)...)
+	return change
 }
 
 // replicaChange returns the partitions that a higher min.insync.replicas would stop first.

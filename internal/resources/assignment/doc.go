@@ -11,6 +11,7 @@
 //	layout.go    the facts that these are computed from: replicas, brokers, and which replicas are unhealthy
 //	count.go     plan and apply on clusters that assign replicas themselves, or hide them
 //	apply.go     the steps of an apply: cancel, wait, add partitions, reassign, elect leaders
+//	recheck.go   the risks of a create, right before its first write
 //	interrupted.go  the reassignments of a create that stored no state
 //	balance.go   plan and apply beside a kafka_cluster_balance of the same configuration
 //	remedies.go  the words of errors

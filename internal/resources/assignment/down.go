@@ -117,20 +117,22 @@ func (p *Part) aroundDownBrokers(ctx context.Context, counts kafkaapi.NewTopic, 
 // warnOfNewPartitions warns if new partitions get replicas on brokers that are down, and reports the risk if too few
 // are left for producers.
 func (p *operation) warnOfNewPartitions(ctx context.Context, c comparison) {
-	added := c.wanted[min(len(c.target), len(c.wanted)):]
-	down := downAmong(added, c.brokers, c.registered)
-	if len(down) == 0 {
-		return
+	if change, down := p.downReplicas(c); len(down) > 0 {
+		p.diags.Append(downWarning(p.Topic, areDown(down)))
+		p.diags.Append(p.run.CheckRisks(ctx, change)...)
 	}
-	p.diags.Append(downWarning(p.Topic, areDown(down)))
+}
 
+// downReplicas returns the new partitions for the risk checks, and those of their brokers that are down.
+func (p *operation) downReplicas(c comparison) (_ riskcheck.Change, down []int32) {
+	added := c.wanted[min(len(c.target), len(c.wanted)):]
 	counts := make([]risk.ReplicaCount, 0, len(added))
 	for i, replicas := range added {
 		counts = append(counts, risk.ReplicaCount{
 			Topic: p.Topic, Partition: int32(len(c.target) + i), Replicas: int64(len(replicas)), InSync: int64(len(c.alive(replicas))),
 		})
 	}
-	p.diags.Append(p.run.CheckRisks(ctx, riskcheck.DownReplicas{Topic: p.Topic, Partitions: counts, Minimum: int64(p.MinInSync)})...)
+	return riskcheck.DownReplicas{Topic: p.Topic, Partitions: counts, Minimum: int64(p.MinInSync)}, downAmong(added, c.brokers, c.registered)
 }
 
 // startsWithoutCopy reports whether Kafka can create a new partition with its wanted replicas at once. It needs a live

@@ -55,16 +55,20 @@ func (d deletion) String() string {
 
 // reportLastReplica reports the risk if partitions go down to one replica.
 func (p *operation) reportLastReplica(ctx context.Context, held placement.Assignment, wanted func(partition int) int) {
+	if change, applies := p.lastReplica(held, wanted); applies {
+		p.diags.Append(p.run.CheckRisks(ctx, change)...)
+	}
+}
+
+// lastReplica returns the partitions that go down to one replica, and whether there are any.
+func (p *operation) lastReplica(held placement.Assignment, wanted func(partition int) int) (_ riskcheck.Change, applies bool) {
 	var partitions []int
 	for partition, replicas := range held {
 		if len(replicas) > 1 && wanted(partition) == 1 {
 			partitions = append(partitions, partition)
 		}
 	}
-
-	if len(partitions) > 0 {
-		p.diags.Append(p.run.CheckRisks(ctx, riskcheck.LastReplica{Topic: p.Topic, Partitions: someIDs(partitions)})...)
-	}
+	return riskcheck.LastReplica{Topic: p.Topic, Partitions: someIDs(partitions)}, len(partitions) > 0
 }
 
 // reportUnknownLastReplica is reportLastReplica while another value that decides on replicas is unknown.

@@ -7,8 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hashicorp/terraform-plugin-framework/diag"
-
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
@@ -22,20 +20,31 @@ func (r rules) hasRules(change configset.Change) bool {
 	return mayForget || riskcheck.HasBrokerRules(change)
 }
 
-// checkRisks reports the risks of the change. err is why the configs of the brokers could not be read.
-func (r rules) checkRisks(ctx context.Context, planned configs.Planned, brokers described, err error) diag.Diagnostics {
+// Risks returns the change that Inspect checks.
+func (r rules) Risks(ctx context.Context, planned configs.Planned) []riskcheck.Change {
+	if !r.hasRules(planned.Change) {
+		return nil
+	}
+
+	r.Run.ApplyFacts().Expire() // the checks read all topics, which this apply may have changed
+	brokers, err := r.describe(ctx, planned.Entity)
+	return []riskcheck.Change{r.riskChange(ctx, planned, brokers, err)}
+}
+
+// riskChange describes the change to the risk checks. err is why the configs of the brokers could not be read.
+func (r rules) riskChange(ctx context.Context, planned configs.Planned, brokers described, err error) riskcheck.Change {
 	change := &riskcheck.BrokerConfigs{Configs: planned.Risks(ctx), Err: err}
 	concerned := brokers.concernedBy(planned)
 	for _, broker := range concerned {
 		change.Brokers = append(change.Brokers, riskcheck.Broker{EntityConfigs: broker.EntityConfigs, Running: broker.dormantValues()})
 	}
 
-	if slices.Contains(planned.Change.Keys(), keyUnclean) && r.Run.ChecksRisks() && r.ignoresUnclean(ctx, planned, concerned) {
+	if slices.Contains(planned.Change.Keys(), keyUnclean) && r.ignoresUnclean(ctx, planned, concerned) {
 		change.Change.Set = maps.Clone(change.Change.Set)
 		delete(change.Change.Set, keyUnclean)
 		change.Change.Delete = slices.DeleteFunc(slices.Clone(change.Change.Delete), func(key string) bool { return key == keyUnclean })
 	}
-	return r.Run.CheckRisks(ctx, change)
+	return change
 }
 
 // ignoresUnclean reports whether the plan warns that unclean elections for one broker have no effect. A node that is

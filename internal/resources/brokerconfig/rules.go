@@ -60,10 +60,10 @@ func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagno
 		diags.Append(warnNextStart(planned, concerned)...)
 	}
 
-	if diags.HasError() {
+	if diags.HasError() || !r.Run.ChecksRisks() {
 		return diags
 	}
-	return append(diags, r.checkRisks(ctx, planned, brokers, err)...)
+	return append(diags, r.Run.CheckRisks(ctx, r.riskChange(ctx, planned, brokers, err))...)
 }
 
 // consult asks a named broker, and all others only where it does not know a key: they may run

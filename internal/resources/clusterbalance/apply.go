@@ -141,7 +141,9 @@ func (a *applying) nextPart(w *work) *work {
 // obstacles returns the errors that a plan would have for the moves of a round. These can differ from the planned
 // ones, so fail_on_risks holds for them as well.
 func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
-	return append(a.run.CheckDisks(w.diskCopies()), a.run.RecheckRisks(ctx, w.risks(ctx)...)...)
+	a.run.ApplyFacts().Expire() // earlier rounds have changed them
+	moves := runstate.Write{Kind: runstate.ComputedMoves, Changes: w.risks(ctx)}
+	return append(a.run.CheckDisks(w.diskCopies()), a.run.RecheckRisks(ctx, moves)...)
 }
 
 // move makes the moves of a round, and then waits for those of other tools.

@@ -10,12 +10,14 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 )
 
 // Apply writes the planned change, and returns the values for the state. An update sends the difference
 // that the plan showed. A create makes the declared configs the only ones that are set on the entity.
 //
-// After an error, the state must stay as it was. A create must leave none: state with an error taints the
+// After an error, an update returns the values to keep. A create must leave no state: with an error, that taints the
 // resource, and the next apply would destroy it. Without state the next apply is the same create.
 func (p *Part) Apply(ctx context.Context, r Request) (Values, diag.Diagnostics) {
 	if !p.manages(r.Config) {
@@ -32,28 +34,24 @@ func (p *Part) Apply(ctx context.Context, r Request) (Values, diag.Diagnostics) 
 		o.followPlan()
 	}
 	if o.diags.HasError() {
-		return r.Plan, o.diags
+		return o.afterError(), o.diags
 	}
 	end, err := o.Run.Begin(ctx, claimed(o.Entity))
 	if err != nil {
 		o.fail(ctx, err)
-		return r.Plan, o.diags
+		return o.afterError(), o.diags
 	}
 	defer end()
-	var change configset.Change
 	if r.Creates {
-		change, err = o.createChange(ctx)
+		err = o.create(ctx)
 	} else {
-		change = o.updateChange()
-	}
-	if err == nil && !change.Empty() {
-		err = o.write(ctx, change)
+		err = o.change(ctx, o.updateChange())
 	}
 	if isNotShown(err) && r.NewTopic { // the topic exists, so it needs its state
 		o.diags.AddWarning(fmt.Sprintf("The cluster may ignore configs of %s", o.Entity), explain(err, nil))
 	} else if err != nil {
 		o.fail(ctx, err)
-		return r.Plan, o.diags
+		return o.afterError(), o.diags
 	}
 	o.Run.MarkWritten(claimed(o.Entity))
 	values := o.Plan
@@ -75,57 +73,103 @@ func (p *Part) unchanged(ctx context.Context, r Request) (Values, diag.Diagnosti
 	return r.Plan, nil
 }
 
-// createChange returns the change from the current configs to the declared ones.
-func (o *operation) createChange(ctx context.Context) (configset.Change, error) {
-	current, err := o.awaitVisible(ctx)
-	if err != nil {
-		return configset.Change{}, err
+// afterError returns the values of a failed Apply.
+func (o *operation) afterError() Values {
+	if o.Creates {
+		return o.Plan
 	}
+	return o.State
+}
+
+// create makes the declared configs the only ones that are set on the entity.
+func (o *operation) create(ctx context.Context) error {
+	isJudged := o.Run.RechecksCreates() && !o.isOfCreatedTopic(ctx)
+	current, err := o.awaitVisible(ctx, kafkaapi.DescribeConfigsOptions{Synonyms: isJudged})
+	if err == nil && isJudged {
+		current, err = o.recheckCreate(ctx, current)
+	}
+	if err != nil {
+		return err
+	}
+
+	if change := o.createChange(current.Configs); !change.Empty() {
+		return o.write(ctx, change)
+	}
+	return nil
+}
+
+// createChange returns the change from the current configs to the declared ones.
+func (o *operation) createChange(current []kafkaapi.Config) configset.Change {
 	own, types := ownConfigs(o.Entity, current)
 	o.remembered.Types = types
 	if o.NewTopic {
-		return o.newTopicChange(current), nil
+		return o.newTopicChange(current)
 	}
 
 	change, undeclared := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 	o.warnUndeclared(undeclared)
-	return change, nil
+	return change
+}
+
+// change checks and writes the change of an update or a destroy.
+func (o *operation) change(ctx context.Context, change configset.Change) error {
+	if change.Empty() {
+		return nil
+	}
+
+	afterWrite, err := o.recheckChange(ctx, change)
+	if err == nil {
+		err = o.write(ctx, change)
+	}
+	if err == nil || isNotShown(err) {
+		o.diags.Append(afterWrite...)
+	}
+	return err
 }
 
 // Destroy resets the configs that the plan showed. It writes nothing if another resource of the run
 // manages the configs (a rename without a moved block, a replacement that creates first), and
 // resets no config that the create of the same replacement declares.
-func (p *Part) Destroy(ctx context.Context, r Request) diag.Diagnostics {
+//
+// After an error, it returns the values to keep in the state.
+func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics) {
 	o := p.begin(ctx, r, destroying, false)
 	change, diags := withoutSuccessor(ctx, r.Private, r.Entity, configset.ForDestroy(o.prior, o.unmanaged))
 	o.diags.Append(diags...)
+	o.diags.Append(shared.WritePrivate(ctx, r.Remember, successorKey, successor{})...) // a failed destroy keeps its private state
 	if o.diags.HasError() || change.Empty() {
-		return o.diags
+		return o.State, o.diags
 	}
 	end, err := o.Run.Begin(ctx, claimed(o.Entity))
 	if err != nil {
 		o.fail(ctx, err)
-		return o.diags
+		return o.State, o.diags
 	}
 	defer end()
 	if o.remembered.HandedOver || o.Run.Managed(claimed(o.Entity)).IsOwned() {
 		o.diags.AddWarning(fmt.Sprintf("The configs of %s were left as they are", o.Entity),
 			"Another resource of this configuration manages them, so the destroy reset nothing. If you renamed the resource, add a moved block to avoid this.")
-		return o.diags
+		return o.State, o.diags
 	}
-	err = o.write(ctx, change)
+	err = o.change(ctx, change)
 	switch {
-	case err == nil || isMissing(err): // without the entity, there is nothing to reset
+	case err == nil:
+		o.Run.MarkReset(claimed(o.Entity), configset.Change{Set: o.prior.Values()}.Only(change.Delete).Set)
+	case isMissing(err): // without the entity, there is nothing to reset
 	case o.availability(ctx, o.Entity, err) == gone:
 		o.diags.AddWarning(fmt.Sprintf("The configs of %s were not reset", o.Entity), "The cluster does not know it any more, so there is nothing to reset.")
 	default:
 		o.fail(ctx, err)
 	}
-	return o.diags
+	return o.State, o.diags
 }
 
 // write sends a change and waits until brokers show it. It warns if the change has not taken effect.
 func (o *operation) write(ctx context.Context, change configset.Change) error {
+	if o.Entity.Type == kafkaapi.EntityBroker {
+		defer o.Run.ApplyFacts().Expire() // they have the values that topics inherit
+	}
+
 	o.resets = change.Delete
 	confirm := o.Rules.BeforeWrite(ctx, o.planned(change))
 	if err := o.Run.Kafka.AlterConfigs(ctx, o.alteration(change), false)[0].Err; err != nil {

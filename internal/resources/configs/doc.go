@@ -9,6 +9,7 @@
 //	standin.go        validates a topic under another name, for a principal that may not write
 //	described.go      checks a change that brokers did not validate against their descriptions
 //	apply.go          writes the change
+//	recheck.go        judges a write whose effect the plan may not have shown
 //	wait.go           waits until all live brokers report it
 //	ignorechanges.go  keeps an apply to its plan if the configuration has ignore_changes
 //	platforms.go      configs that a platform adds, drops or reports as its default

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -49,8 +50,8 @@ type Request struct {
 	// Replicas is the planned replication factor if apply completes the copies before it raises
 	// min.insync.replicas, otherwise 0.
 	Replicas int
-	// OthersWritten: the same apply has made all other changes of the topic.
-	OthersWritten bool
+	// Written says in a sentence what the resource has written before in the same apply. It is empty if that is nothing.
+	Written string
 	// Owner is the planned resource, in a plan.
 	Owner runstate.Owner
 	// Private and Remember are the private state of the request and of the response.
@@ -69,6 +70,9 @@ type Rules interface {
 	// Inspect returns errors about a planned change that brokers would accept, and warnings about
 	// its effects.
 	Inspect(ctx context.Context, planned Planned) diag.Diagnostics
+
+	// Risks describes a write of an apply to the risk checks. It returns nothing if no check concerns it.
+	Risks(ctx context.Context, planned Planned) []riskcheck.Change
 
 	// CanValidate reports whether brokers can validate a change of the entity without storing it,
 	// and warns if not. The declared values are those that stay
@@ -101,6 +105,9 @@ func (Defaults) Unmanaged(context.Context, kafkaapi.Entity) (none configset.Unma
 
 // Inspect finds nothing.
 func (Defaults) Inspect(context.Context, Planned) diag.Diagnostics { return nil }
+
+// Risks returns none.
+func (Defaults) Risks(context.Context, Planned) []riskcheck.Change { return nil }
 
 // CanValidate returns true: brokers honour validate_only.
 func (Defaults) CanValidate(context.Context, kafkaapi.Entity, configset.Desired) (bool, diag.Diagnostics, error) {
@@ -156,6 +163,9 @@ type Planned struct {
 	// Incomplete: a part of the configuration is not known until the apply, so only risks can be checked. Values
 	// of the change may be risk.Unknown.
 	Incomplete bool
+	// Assumed and Present are those of riskcheck.TopicConfigs, in an apply.
+	Assumed configset.Change
+	Present *kafkaapi.EntityConfigs
 }
 
 // verb is the action of a plan or apply on the configs of an entity.
@@ -212,8 +222,13 @@ func (p *Part) begin(ctx context.Context, r Request, doing verb, planning bool) 
 func (p *Part) unmanaged(ctx context.Context, entity kafkaapi.Entity, v Values, remembered private) (configset.Unmanaged, error) {
 	unmanaged, err := p.Rules.Unmanaged(ctx, entity)
 	unmanaged.Keys = slices.Concat(unmanaged.Keys, remembered.Added)
-	unmanaged.Patterns = slices.Concat(p.Run.UnmanagedKeys, stringsOf(v.UnmanagedKeys.Elements()))
+	unmanaged.Patterns = p.patterns(v)
 	return unmanaged, err
+}
+
+// patterns returns the unmanaged_keys of the provider and of a resource.
+func (p *Part) patterns(v Values) configset.Globs {
+	return slices.Concat(p.Run.UnmanagedKeys, stringsOf(v.UnmanagedKeys.Elements()))
 }
 
 // alteration returns the request for a change. On a cluster without IncrementalAlterConfigs, it needs the

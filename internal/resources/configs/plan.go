@@ -258,11 +258,7 @@ func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 		if !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
 			continue
 		}
-		line := fmt.Sprintf("  %s = %q", display.Name(entry.Name), entry.Value)
-		if entry.Hidden {
-			line = fmt.Sprintf("  %s (the brokers hide its value)", display.Name(entry.Name))
-		}
-		lines = append(lines, line)
+		lines = append(lines, entryLine(entry))
 	}
 	switch list := strings.Join(lines, "\n"); {
 	case list == "":
@@ -274,6 +270,14 @@ func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 		o.diags.AddWarning(fmt.Sprintf("More undeclared configs of %s were reset", o.Entity),
 			"These configs were set after the plan. Apply reset them to their inherited values:\n\n"+list)
 	}
+}
+
+// entryLine returns the line for a config in a list.
+func entryLine(entry configset.Entry) string {
+	if entry.Hidden {
+		return fmt.Sprintf("  %s (the brokers hide its value)", display.Name(entry.Name))
+	}
+	return fmt.Sprintf("  %s = %q", display.Name(entry.Name), entry.Value)
 }
 
 // check warns about the effects of a planned change, and has the brokers validate it. It reports whether the

@@ -91,6 +91,10 @@ func (v Values) pathOf(key string) path.Path {
 
 // fail reports why the operation cannot go on.
 func (o *operation) fail(ctx context.Context, err error) {
+	if errors.Is(err, errStopped) {
+		return
+	}
+
 	summary := fmt.Sprintf("Cannot %s the configs of %s", o.doing, o.Entity)
 	if o.planning {
 		summary = fmt.Sprintf("Cannot plan the configs of %s", o.Entity)
@@ -124,8 +128,8 @@ func (o *operation) rejection(ctx context.Context, summary string, err error, as
 	}
 
 	outcome := "; nothing was written."
-	if o.OthersWritten {
-		outcome = ". All other changes of the topic were applied."
+	if o.Written != "" {
+		outcome = ". " + o.Written
 	}
 	detail := diagnostics.Explain(err, o.correction(ctx, key)+outcome, o.Config.secrets()...)
 

@@ -5,6 +5,7 @@ package configs
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -263,15 +264,28 @@ func (r *Resource[M, P]) Update(ctx context.Context, req resource.UpdateRequest,
 		Entity: entity, Creates: entity != former, Config: config.Common().Values, Plan: plan.Common().Values, State: state.Common().Values,
 		ReloadStores: r.Reloads != nil && r.Reloads(plan, state), Private: req.Private, Remember: resp.Private,
 	})
-	if entity != former && !diags.HasError() && state.Common().OnDestroy.ValueString() != destroyKeep {
-		diags.Append(r.part.Destroy(limited, Request{Entity: former, State: state.Common().Values, Private: req.Private})...)
+	kept := state.Common().Values
+	switch {
+	case entity == former:
+		kept = values
+	case !diags.HasError() && state.Common().OnDestroy.ValueString() != destroyKeep:
+		var more diag.Diagnostics
+		kept, more = r.part.Destroy(limited, Request{
+			Entity: former, State: kept, Private: req.Private, Remember: resp.Private,
+			Written: fmt.Sprintf("Only the configs of %s were written.", entity),
+		})
+		diags.Append(more...)
 	}
+
 	resp.Diagnostics.Append(diags...)
-	if !diags.HasError() {
-		plan.SetValues(values)
-		resp.Diagnostics.Append(resp.State.Set(ctx, plan)...)
-		resp.Diagnostics.Append(resp.Identity.Set(ctx, r.identityOf(entity))...)
+	if diags.HasError() {
+		state.SetValues(kept)
+		resp.Diagnostics.Append(resp.State.Set(ctx, state)...)
+		return
 	}
+	plan.SetValues(values)
+	resp.Diagnostics.Append(resp.State.Set(ctx, plan)...)
+	resp.Diagnostics.Append(resp.Identity.Set(ctx, r.identityOf(entity))...)
 }
 
 // Delete resets the configs, unless on_destroy is "keep".
@@ -284,7 +298,12 @@ func (r *Resource[M, P]) Delete(ctx context.Context, req resource.DeleteRequest,
 		return
 	}
 	entity, _ := state.Entity()
-	resp.Diagnostics.Append(r.part.Destroy(ctx, Request{Entity: entity, State: state.Common().Values, Private: req.Private})...)
+	kept, diags := r.part.Destroy(ctx, Request{Entity: entity, State: state.Common().Values, Private: req.Private, Remember: resp.Private})
+	resp.Diagnostics.Append(diags...)
+	if diags.HasError() {
+		state.SetValues(kept)
+		resp.Diagnostics.Append(resp.State.Set(ctx, state)...)
+	}
 }
 
 // Read refreshes the configs.

@@ -20,6 +20,7 @@ func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
 	return riskcheck.Configs{
 		Entity:  p.Entity,
 		Change:  p.Change,
+		Assumed: p.Assumed,
 		Hidden:  p.Hidden,
 		Secrets: p.Secrets,
 		Request: runstate.PlanToken(ctx),

@@ -37,19 +37,12 @@ func (p *Part) Refresh(ctx context.Context, r Request) (*Values, diag.Diagnostic
 		err = found.Err
 	}
 
-	written := prior.Values()
-	maps.DeleteFunc(written, func(key, _ string) bool { return !slices.Contains(remembered.ShownAsDefault, key) })
-	asDefault := shownAsDefault(r.Entity, found.Configs, written)
-	own, types := ownConfigs(r.Entity, found.Configs, asDefault...)
-
 	// A subscription is the set of its configs. Brokers describe any group id, even a mistyped one.
 	needsConfigs := r.Entity.Type == kafkaapi.EntityClientMetrics || r.Entity.Type == kafkaapi.EntityGroup && remembered.Imported
-	if err == nil && (len(own) > 0 || !needsConfigs) {
-		prior.DeclaredKeys = remembered.Declared
-		next := configset.Refresh(prior, own, unmanaged)
-		r.State.Config, r.State.Sensitive, r.State.SensitiveKeys = mapValue(next.Config), mapValue(next.Sensitive), setValue(next.SensitiveKeys)
-		refreshed := private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}
-		return &r.State, append(warnings, refreshed.write(ctx, r.Remember, next)...)
+	hasConfigs := slices.ContainsFunc(found.Configs, r.Entity.Own) || len(remembered.stillShownAsDefault(prior, found)) > 0
+	if err == nil && (hasConfigs || !needsConfigs) {
+		next, more := r.State.refreshed(ctx, remembered, found, unmanaged, r.Remember)
+		return &next, append(warnings, more...)
 	}
 
 	condition := gone
@@ -67,6 +60,30 @@ func (p *Part) Refresh(ctx context.Context, r Request) (*Values, diag.Diagnostic
 		diags.AddError(summary, explain(p.Run.Kafka.DetectController(ctx, err), r.State.secrets()))
 	}
 	return &r.State, diags
+}
+
+// refreshed returns a state with the configs that were read, and writes the private state that belongs to it.
+func (v Values) refreshed(
+	ctx context.Context, remembered private, found kafkaapi.EntityConfigs, unmanaged configset.Unmanaged, to shared.PrivateWriter,
+) (Values, diag.Diagnostics) {
+	prior := v.state()
+	prior.DeclaredKeys = remembered.Declared
+	asDefault := remembered.stillShownAsDefault(prior, found)
+	own, types := ownConfigs(found.Entity, found.Configs, asDefault...)
+
+	next := configset.Refresh(prior, own, unmanaged)
+	v.Config, v.Sensitive, v.SensitiveKeys = mapValue(next.Config), mapValue(next.Sensitive), setValue(next.SensitiveKeys)
+	return v, private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}.write(ctx, to, next)
+}
+
+// stillShownAsDefault returns the keys of ShownAsDefault that have the value of the state.
+func (p private) stillShownAsDefault(state configset.State, found kafkaapi.EntityConfigs) []string {
+	if len(p.ShownAsDefault) == 0 {
+		return nil
+	}
+	written := state.Values()
+	maps.DeleteFunc(written, func(key, _ string) bool { return !slices.Contains(p.ShownAsDefault, key) })
+	return shownAsDefault(found.Entity, found.Configs, written)
 }
 
 // private has the data that a plan needs in addition to the state, so that a plan without changes

@@ -26,5 +26,14 @@ func (topicRules) Unmanaged(context.Context, kafkaapi.Entity) (configset.Unmanag
 
 // Inspect reports the risks of a change.
 func (r topicRules) Inspect(ctx context.Context, planned Planned) diag.Diagnostics {
-	return r.Run.CheckRisks(ctx, &riskcheck.TopicConfigs{Configs: planned.Risks(ctx), Replicas: planned.Replicas})
+	return r.Run.CheckRisks(ctx, topicChange(ctx, planned))
+}
+
+// Risks returns the change that Inspect checks.
+func (topicRules) Risks(ctx context.Context, planned Planned) []riskcheck.Change {
+	return []riskcheck.Change{topicChange(ctx, planned)}
+}
+
+func topicChange(ctx context.Context, planned Planned) riskcheck.Change {
+	return &riskcheck.TopicConfigs{Configs: planned.Risks(ctx), Replicas: planned.Replicas, Present: planned.Present}
 }

@@ -120,25 +120,26 @@ func (o *operation) awaitShown(ctx context.Context, broker int32, change configs
 	}
 }
 
+// read returns the entity's configs from a new request.
+func (o *operation) read(ctx context.Context, opts kafkaapi.DescribeConfigsOptions) kafkaapi.EntityConfigs {
+	return o.Run.Kafka.ConfirmMissing(ctx, o.Run.Kafka.DescribeConfigs(ctx, []kafkaapi.Entity{o.Entity}, opts)[0], opts)
+}
+
 // awaitVisible returns the entity's configs. It waits for a topic that was made a moment ago and is not yet
 // known to the brokers.
-func (o *operation) awaitVisible(ctx context.Context) ([]kafkaapi.Config, error) {
-	read := func() kafkaapi.EntityConfigs {
-		opts := kafkaapi.DescribeConfigsOptions{}
-		return o.Run.Kafka.ConfirmMissing(ctx, o.Run.Kafka.DescribeConfigs(ctx, []kafkaapi.Entity{o.Entity}, opts)[0], opts)
-	}
-	current := read()
+func (o *operation) awaitVisible(ctx context.Context, opts kafkaapi.DescribeConfigsOptions) (kafkaapi.EntityConfigs, error) {
+	current := o.read(ctx, opts)
 	if !isMissing(current.Err) {
-		return current.Configs, current.Err
+		return current, current.Err
 	}
 	// The controller, which validates, knows for certain. To reset a key that is not set changes
 	// nothing, and this is not even done.
 	probe := []kafkaapi.Alteration{{Entity: o.Entity, Delete: kafkaapi.ThrottledReplicasKeys()}}
 	if o.Run.Kafka.AlterConfigs(ctx, probe, true)[0].Err != nil {
-		return nil, current.Err
+		return current, current.Err
 	}
 	err := poll.Until(ctx, firstPause, lastPause, func() (bool, error) {
-		current = read()
+		current = o.read(ctx, opts)
 		if isMissing(current.Err) {
 			return false, nil
 		}
@@ -147,5 +148,5 @@ func (o *operation) awaitVisible(ctx context.Context) ([]kafkaapi.Config, error)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("waiting for a broker to show %s, which the controller knows: %w", o.Entity, context.DeadlineExceeded)
 	}
-	return current.Configs, err
+	return current, err
 }

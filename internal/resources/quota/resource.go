@@ -44,7 +44,9 @@ type Resource struct{ shared.Object[model] }
 
 // New returns an unconfigured resource.
 func New() resource.Resource {
-	return &Resource{shared.Object[model]{TypeName: "kafka_quota", Kind: kind{}, Needs: needs, Remedy: remedy}}
+	r := &Resource{shared.Object[model]{TypeName: "kafka_quota", Kind: kind{}, Needs: needs, Remedy: remedy}}
+	r.Recheck = r.recheck
+	return r
 }
 
 const needs = "Client quotas need Kafka 2.6 or later, and those of IP addresses Kafka 2.8 or later. " +

@@ -28,7 +28,7 @@ func (r *Resource) checkRisks(ctx context.Context, plan, state model) diag.Diagn
 	if !plan.Config.IsNull() {
 		entity := plan.target()
 		if plan.ID.IsUnknown() {
-			entity = kafkaapi.QuotaEntity{User: "unknown"}
+			entity = riskcheck.UnknownEntity()
 		}
 		change.Declared = append(change.Declared, riskcheck.EntityQuotas{Entity: entity, Quotas: plannedQuotas(plan)})
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
@@ -14,6 +15,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // checkRisks reports a plan that deletes a credential or writes its password. In a destroy, config and plan are zero values.
@@ -33,6 +35,25 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model, pr
 		change.Overwritten = r.overwritten(ctx, planned)
 	}
 	return append(diags, r.Run.CheckRisks(ctx, change)...)
+}
+
+// recheck judges the password of a credential that the resource begins to declare. Only that of Terraform or of a
+// protected principal is a risk.
+func (r *Resource) recheck(ctx context.Context, config, plan, former model) (result shared.Rechecked[model]) {
+	planned := plan.credential()
+	if !r.Run.RechecksCreates() || planned.User == "" || planned == former.credential() {
+		return result
+	}
+
+	var change riskcheck.Credentials
+	switch {
+	case r.Run.Kafka.LogsInWith(planned):
+		change.Own = r.ownChange(config, plan, model{})
+	case slices.Contains(r.Run.ProtectedPrincipals, "User:"+planned.User):
+		change.Overwritten = r.overwritten(ctx, planned)
+	}
+	result.Diagnostics = r.Run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Takeover, Changes: []riskcheck.Change{change}})
+	return result
 }
 
 // ownChange returns the change of the credential with which Terraform logs in.

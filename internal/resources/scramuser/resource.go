@@ -41,7 +41,9 @@ type Resource struct{ shared.Object[model] }
 
 // New returns an unconfigured resource.
 func New() resource.Resource {
-	return &Resource{shared.Object[model]{TypeName: "kafka_user_scram_credential", Kind: kind{}, Needs: needs}}
+	r := &Resource{shared.Object[model]{TypeName: "kafka_user_scram_credential", Kind: kind{}, Needs: needs}}
+	r.Recheck = r.recheck
+	return r
 }
 
 const needs = "This cluster does not manage SCRAM credentials through the Kafka API. Apache Kafka does since 2.7, and with KRaft since 3.5. " +

@@ -52,7 +52,34 @@ type Object[Model any] struct {
 	// Remedy returns how to correct another error, and the attribute that caused it. Both may be empty, and
 	// so may the function.
 	Remedy func(m Model, err error) (at path.Path, remedy string)
-	Run    *runstate.Run
+	// Recheck calls Run.RecheckRisks if the plan may not have shown the effect of a write. In a create, former is the
+	// zero value, and in a destroy the other two are.
+	Recheck func(ctx context.Context, config, plan, former Model) Rechecked[Model]
+	Run     *runstate.Run
+}
+
+// Rechecked is the result of the check before a write. The zero value allows it.
+type Rechecked[Model any] struct {
+	// An error in Diagnostics stops the write. AfterWrite has the warnings about one that has succeeded.
+	Diagnostics, AfterWrite diag.Diagnostics
+	// Present is the state to keep after a stop, or nil for the former one.
+	Present *Model
+}
+
+// recheck reports whether the write may go on, and returns the warnings for the time after it.
+func (o *Object[Model]) recheck(
+	ctx context.Context, config, plan, former Model, state *tfsdk.State, diags *diag.Diagnostics,
+) (afterWrite diag.Diagnostics, ok bool) {
+	if o.Run.Kafka == nil {
+		return nil, true // the write reports it
+	}
+
+	result := o.Recheck(ctx, config, plan, former)
+	diags.Append(result.Diagnostics...)
+	if diags.HasError() && result.Present != nil {
+		diags.Append(state.Set(ctx, *result.Present)...)
+	}
+	return result.AfterWrite, !diags.HasError()
 }
 
 // Metadata returns the type name. The fields of the identity can change.
@@ -253,6 +280,11 @@ func (o *Object[Model]) apply(
 		return
 	}
 
+	afterWrite, ok := o.recheck(ctx, config, plan, former, state, diags)
+	if !ok {
+		return
+	}
+
 	key := o.Kind.Key(plan)
 	end, err := o.Run.Begin(ctx, key)
 	if err == nil {
@@ -274,6 +306,7 @@ func (o *Object[Model]) apply(
 		}
 	}
 
+	diags.Append(afterWrite...)
 	diags.Append(state.Set(ctx, plan)...)
 	diags.Append(id.Set(ctx, o.Kind.Identity(plan))...)
 }
@@ -289,9 +322,17 @@ func (o *Object[Model]) Delete(ctx context.Context, req resource.DeleteRequest, 
 	if handedOver || resp.Diagnostics.HasError() {
 		return
 	}
+
+	var none Model
+	afterWrite, ok := o.recheck(ctx, none, none, state, &resp.State, &resp.Diagnostics)
+	if !ok {
+		return
+	}
 	if err := o.remove(ctx, state); err != nil {
 		resp.Diagnostics.Append(o.Failed("remove", state, err))
+		return
 	}
+	resp.Diagnostics.Append(afterWrite...)
 }
 
 // remove keeps an object that another resource of this apply declares. With count or swapped values,

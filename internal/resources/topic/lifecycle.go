@@ -231,12 +231,14 @@ func readAgain(ctx context.Context, read func() bool) {
 }
 
 func (r *Resource) create(ctx context.Context, t declaredTopic) error {
-	if err := r.run.Connected(); err != nil {
+	end, err := r.run.Begin(ctx, claimOf(t.Name)) // see Run.HasCreated
+	if err != nil {
 		return err
 	}
+	defer end()
 
 	// Each try chooses the replicas again, because a broker may have stopped meanwhile.
-	return r.run.Kafka.AwaitBrokers(ctx, func() error {
+	err = r.run.Kafka.AwaitBrokers(ctx, func() error {
 		planned, err := r.replicas.NewTopic(ctx, t.Name, t.Replicas)
 		if err != nil {
 			return err
@@ -244,6 +246,10 @@ func (r *Resource) create(ctx context.Context, t declaredTopic) error {
 		planned.Configs, _ = t.Configs.Declared()
 		return r.run.Kafka.CreateTopic(ctx, planned)
 	})
+	if err == nil {
+		r.run.MarkWritten(claimOf(t.Name))
+	}
+	return err
 }
 
 // planUpdate returns the planned replicas and configs of a topic that is in state.
@@ -296,7 +302,7 @@ func (r *Resource) updateTopic(
 	diags.Append(more...)
 
 	if waits && !diags.HasError() {
-		last.State.Fields, last.OthersWritten = fields, true
+		last.State.Fields, last.Written = fields, "All other changes of the topic were applied."
 		fields, more = r.changeConfigs(ctx, id, last)
 		diags.Append(more...)
 	}
@@ -311,9 +317,6 @@ func (r *Resource) changeConfigs(
 		return request.State.Fields, diags
 	}
 	values, diags := r.configs.Apply(ctx, request)
-	if diags.HasError() {
-		values = request.State
-	}
 	return values.Fields, diags
 }
 

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package assignment
+
+import (
+	"context"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
+)
+
+// takesOver reports whether the apply has to judge its change: it is the create of a resource for a topic that was there before.
+func (a *applying) takesOver(ctx context.Context) bool {
+	return a.State == nil && !a.diags.HasError() && a.run.RechecksCreates() && !a.run.HasCreated(ctx, a.Topic)
+}
+
+// recheck runs the risk checks of the plan on the change that a create is about to make.
+func (a *applying) recheck(ctx context.Context, c comparison) {
+	if !a.takesOver(ctx) {
+		return
+	}
+
+	changes := a.growth(len(c.target), len(c.wanted))
+	if !a.skips(checkMinInSync) {
+		changes = append(changes, a.minInSyncChange(ctx, c))
+	}
+	if change, down := a.downReplicas(c); len(down) > 0 {
+		changes = append(changes, change)
+	}
+	if change, applies := a.lastReplica(c.held, func(partition int) int { return len(c.wanted[partition]) }); applies {
+		changes = append(changes, change)
+	}
+	a.diags.Append(a.run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Takeover, Changes: changes})...)
+}
+
+// recheckCount is recheck for a change without replica lists.
+func (a *applying) recheckCount(ctx context.Context) {
+	if a.takesOver(ctx) {
+		changes := a.growth(len(a.now.Partitions), a.declared.partitions)
+		a.diags.Append(a.run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Takeover, Changes: changes})...)
+	}
+}
+
+func (a *applying) growth(present, wanted int) []riskcheck.Change {
+	if wanted <= present {
+		return nil
+	}
+	return []riskcheck.Change{riskcheck.Growth{Topic: a.Topic, Added: wanted - present, Total: wanted}}
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package runstate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
+)
+
+// Write is a write of an apply whose effect its plan may not have shown.
+type Write struct {
+	Kind    WriteKind
+	Changes []riskcheck.Change
+	// Present shows the values that the write replaces, and may be empty.
+	Present string
+	// Effect says in a sentence what the resource has written before. Default: nothing.
+	Effect string
+}
+
+// WriteKind says why a plan may have missed the effect of a write.
+type WriteKind int
+
+const (
+	// Takeover changes an object that has no state to compare with. The plan may not have known its name or its cluster.
+	Takeover WriteKind = iota
+	// AccessTakeover is a Takeover by an ACL or a quota. It is judged with riskcheck.ApplyFacts.Start.
+	AccessTakeover
+	// Drift replaces a value that is neither that of the state nor the planned one.
+	Drift
+	// ComputedMoves are those of a balance, which its apply chooses.
+	ComputedMoves
+)
+
+// RechecksCreates reports whether RecheckRisks judges other writes than a Drift, so that a resource can skip requests
+// of its own.
+func (r *Run) RechecksCreates() bool { return r.Kafka != nil && len(r.Risks.FailOn) > 0 }
+
+// RecheckRisks is the check right before a write. After an error, the resource must not make it.
+func (r *Run) RecheckRisks(ctx context.Context, w Write) (diags diag.Diagnostics) {
+	if w.Kind != Drift && !r.RechecksCreates() {
+		return nil
+	}
+
+	facts := r.ApplyFacts().Start
+	if w.Kind != AccessTakeover {
+		facts = r.ApplyFacts().Recent()
+	}
+	for _, change := range w.Changes {
+		for _, f := range riskcheck.Check(ctx, facts, change) {
+			diags.Append(r.verdict(w, f, riskcheck.UnnamedObjects(change, f)))
+		}
+	}
+	return diags
+}
+
+// verdict returns the error or the warning for a finding about a write, or nil. unnamed are the objects that the
+// finding has in a plan with unknown values.
+func (r *Run) verdict(w Write, f risk.Finding, unnamed []string) diag.Diagnostic {
+	switch stops := w.Kind.stops(r.Risks, f, unnamed); {
+	case f.IsSkipped(), stops && f.IsDenied:
+		return diag.NewWarningDiagnostic(notCheckedSummary, f.Detail)
+	case stops:
+		if w.Present != "" {
+			f.Detail += "\n\n" + w.Present
+		}
+		return stop(f, r.stopsWrite(w, f))
+	case w.Kind == Drift && !f.IsNote() && !f.Quiet: // no plan has shown it
+		return r.warning(f)
+	default:
+		return nil
+	}
+}
+
+func (k WriteKind) stops(policy risk.Policy, f risk.Finding, unnamed []string) bool {
+	switch k {
+	case Drift:
+		policy.FailOn = append(slices.Clone(policy.FailOn), risk.DataLoss)
+		return policy.Fails(f)
+	case ComputedMoves:
+		return policy.Fails(f)
+	default:
+		isAccepted := func(object string) bool { return policy.AcceptedBy(risk.Finding{Risk: f.Risk, Object: object}) != "" }
+		return policy.Fails(f) && !slices.ContainsFunc(unnamed, isAccepted)
+	}
+}
+
+func (r *Run) stopsWrite(w Write, f risk.Finding) string {
+	remedy := " " + cmp.Or(w.Effect, "Nothing was written.") + " Plan again to review the real change."
+	switch w.Kind {
+	case Drift:
+		return "The plan was made for other values." + remedy
+	case ComputedMoves:
+		return "fail_on_risks stops the moves that this apply has computed. Plan again."
+	default:
+		return "fail_on_risks stops this write, because the plan may not have shown its effect." + remedy + " " + r.howToAccept(f)
+	}
+}
+
+// PresentValues returns Write.Present for the lines with the values of an object.
+func PresentValues(key Key, lines []string) string {
+	return fmt.Sprintf("The apply would replace these present values in %s:\n\n%s", key, strings.Join(lines, "\n"))
+}
+
+// Replaced returns the warning after a Drift, with a line for each value that it has replaced.
+func Replaced(key Key, lines []string) diag.Diagnostics {
+	if len(lines) == 0 {
+		return nil
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic("Apply replaced changes to "+key.String(),
+		"These values were changed outside Terraform, and the plan was made for other ones. Apply replaced them:\n\n"+
+			strings.Join(lines, "\n")+"\n\nTo restore a value, declare it.")}
+}
+
+// NotCompared returns the warning after a write whose principal may not read the values that it has replaced.
+func NotCompared(key Key, denied error) diag.Diagnostics {
+	return diag.Diagnostics{diag.NewWarningDiagnostic(notCheckedSummary,
+		fmt.Sprintf("The provider did not check whether %s had changed since the plan: %s", key, diagnostics.Explain(denied, "")))}
+}
+
+const notCheckedSummary = "Risk of a write was not checked"
+
+// ApplyFacts returns the facts of RecheckRisks.
+func (r *Run) ApplyFacts() *riskcheck.ApplyFacts {
+	return r.Plan().applyFacts.Value(func() *riskcheck.ApplyFacts {
+		settings := r.riskSettings()
+		settings.HasCreated = r.HasCreated
+		return &riskcheck.ApplyFacts{Start: riskcheck.NewFacts(r.Kafka, settings)}
+	})
+}
+
+// HasCreated reports whether this apply has created a topic. It waits for a create in progress, because brokers show
+// the topic before that ends.
+func (r *Run) HasCreated(ctx context.Context, topic string) bool {
+	end, err := r.Begin(ctx, TopicKey(topic))
+	if err != nil {
+		return false
+	}
+	defer end()
+	return r.Managed(TopicKey(topic)).IsWritten
+}
