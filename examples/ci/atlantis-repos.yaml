@@ -32,4 +32,11 @@ workflows:
         - env:
             name: KAFKA_SASL_PASSWORD
             command: printenv KAFKA_APPLY_PASSWORD
+        # The apply checks risks too. Both get KAFKA_ACCEPT_RISKS from the environment of the server.
+        - env:
+            name: KAFKA_FAIL_ON_RISKS
+            value: data_loss,outage,lockout,key_order
+        - env:
+            name: KAFKA_PROTECTED_PRINCIPALS
+            value: User:terraform-apply
         - apply

@@ -16,6 +16,10 @@ env:
   KAFKA_CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw
   KAFKA_TLS_ENABLED: "true"
   KAFKA_SASL_MECHANISM: SCRAM-SHA-512
+  # The plan and the apply both check risks.
+  KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
+  KAFKA_ACCEPT_RISKS: ${{ vars.KAFKA_ACCEPT_RISKS }}
+  KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
 
 jobs:
   plan:
@@ -24,8 +28,6 @@ jobs:
     env:
       KAFKA_SASL_USERNAME: terraform-plan
       KAFKA_SASL_PASSWORD: ${{ secrets.KAFKA_PLAN_PASSWORD }}
-      KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
-      KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
     steps:
       - uses: actions/checkout@v7
       - uses: hashicorp/setup-terraform@v4

@@ -8,14 +8,16 @@ variables:
   KAFKA_TLS_ENABLED: "true"
   KAFKA_SASL_MECHANISM: SCRAM-SHA-512
   SUMMARY_FILE: summary.txt
+  # The plan and the apply both check risks.
+  KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
+  KAFKA_ACCEPT_RISKS: "" # a variable of the project or the pipeline overrides it
+  KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
 
 plan:
   stage: test
   variables:
     KAFKA_SASL_USERNAME: terraform-plan
     KAFKA_SASL_PASSWORD: $KAFKA_PLAN_PASSWORD
-    KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
-    KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
   script:
     - apk add --no-cache jq
     - terraform init -input=false

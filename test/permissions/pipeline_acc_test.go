@@ -59,8 +59,9 @@ func (p pipeline) declare(resources string) {
 func (p pipeline) enter(name string) []string {
 	_, job, _ := strings.Cut(p.workflow, "\n  "+name+":\n")
 	job, _, _ = strings.Cut(job, "\n\n")
+	forAllJobs, _, _ := strings.Cut(p.workflow, "\njobs:")
 	setting := func(key string) string {
-		if found := regexp.MustCompile(key + ` (.+)`).FindStringSubmatch(job); found != nil {
+		if found := regexp.MustCompile(key + ` (.+)`).FindStringSubmatch(job + "\n" + forAllJobs); found != nil {
 			return found[1]
 		}
 		return ""
@@ -214,6 +215,18 @@ func TestAccPipeline(t *testing.T) {
 	cluster.Commit(t, p.prefix+markup, orders, 5)
 	p.declare(strings.Replace(firstCommit, "604800000", "86400000", 1))
 	p.job("plan").Exits(1).Says("up to 20 records (about", "has not read 15", "Risk: unread_data_loss:").SaysNot("did not check")
+
+	t.Log("The apply user stops a takeover whose topic the plan did not know.")
+	cluster.ProduceAged(t, p.prefix+"-word", 0, 1, 0)
+	p.declare(firstCommit + `
+resource "terraform_data" "name" { input = "NAME-word" }
+resource "kafka_topic_assignment" "taken" {
+  topic      = terraform_data.name.output
+  partitions = 2
+}`)
+	p.job("plan").Succeeds()
+	p.job("apply").Exits(1).Says("Risk: key_order:").SaysNot("did not check")
+	p.Run("state", "rm", "terraform_data.name").Succeeds()
 
 	t.Log("It moves a replica with a throttle, changes a config and replaces a topic.")
 	second := strings.NewReplacer("[1]", "[2]", "604800000", "1209600000", "NAME-empty", "NAME-renamed").Replace(firstCommit)
