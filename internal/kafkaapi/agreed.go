@@ -38,7 +38,7 @@ func (e EntityConfigs) own() map[string]string {
 	own := map[string]string{}
 	for _, c := range e.Configs {
 		if e.Entity.Own(c) {
-			own[c.Name] = c.Stored
+			own[c.Name] = c.Value
 		}
 	}
 	return own

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
 )
 
@@ -57,6 +58,17 @@ func (h *secured) warnsOfTheFirstACL(t *testing.T) {
 	for _, unused := range []string{"Topic", "Group"} {
 		tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", unused)).Diagnostics.None(t)
 	}
+
+	t.Log("A topic that the same apply has created has no users.")
+	tf.Provider["fail_on_risks"] = []string{"lockout"}
+	created := topic + "-new"
+	onPrefix := acl.With("resource_name", created).With("resource_pattern_type_filter", "Prefixed")
+	plans := []*acctest.Plan{tf.Plan(tf.Resource("kafka_topic"), values{"name": created}), tf.Plan(tf.Resource("kafka_acl"), onPrefix)}
+	w := tf.ApplyWalk()
+	for _, p := range plans {
+		w.Apply(p, nil).NoErrors(t)
+	}
+	delete(tf.Provider, "fail_on_risks")
 
 	acl["resource_name"] = topic
 	tf.Apply(tf.Resource("kafka_acl"), acl).Expect(t, "Risk: lockout:first-acl/topic/"+topic)

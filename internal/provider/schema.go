@@ -98,6 +98,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				MarkdownDescription: "Risks that fail the plan instead of causing a warning: `data_loss`, `unread_data_loss`, " +
 					"`outage`, `lockout` and `key_order`. `data_loss` includes `unread_data_loss`. The plan also fails if it " +
 					"cannot check one of these risks, except for the checks that the guide \"Stop harmful changes\" lists. " +
+					"The apply fails for them if the plan may have missed a change. " +
 					"While the value is unknown, all risks fail. Default: none. " +
 					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas.",
 			},

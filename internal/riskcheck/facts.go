@@ -66,8 +66,9 @@ type Settings struct {
 
 // NewFacts returns facts that have read nothing yet. kafka is nil while the cluster's address is unknown.
 func NewFacts(kafka *kafkaapi.Client, settings Settings) *Facts {
-	if kafka == nil {
-		return &Facts{settings: settings}
+	f := &Facts{settings: settings, changes: new(plannedChanges)}
+	if kafka != nil { // a nil pointer in an interface is not nil
+		f.kafka = realCluster{kafka}
 	}
-	return &Facts{kafka: realCluster{kafka}, settings: settings, changes: new(plannedChanges)}
+	return f
 }

@@ -73,7 +73,14 @@ func (s scenario) run(t *testing.T, c check) {
 	}
 
 	cluster.planned(s.change).record(facts)
-	s.want.check(t, c.run(t.Context(), facts, s.change))
+	findings := c.run(t.Context(), facts, s.change)
+	s.want.check(t, findings)
+	for _, f := range findings {
+		// An apply goes on without a permission, so each wording of that reason must be marked.
+		if f.IsNotChecked() && !f.IsDenied && (strings.Contains(f.Detail, "permission for") || strings.Contains(f.Detail, "It needs")) {
+			t.Errorf("The finding is not marked as denied: %s", f.Detail)
+		}
+	}
 
 	for _, r := range s.unsent {
 		if _, isSent := cluster.sent.Load(r); isSent {

@@ -80,10 +80,10 @@ func IsInvalid(diags diag.Diagnostics) bool {
 }
 
 func (r *Run) stopsPlan() string {
-	if r.Command.announcesApply && r.Command.expected != expectsEither {
-		return "fail_on_risks stops this plan."
+	if r.Command.hidesApply() {
+		return "fail_on_risks stops this plan. If you were applying a saved plan, plan again."
 	}
-	return "fail_on_risks stops this plan. If you were applying a saved plan, plan again."
+	return "fail_on_risks stops this plan."
 }
 
 func (r *Run) howToAccept(f risk.Finding) string {

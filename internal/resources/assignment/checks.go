@@ -362,7 +362,8 @@ func outdated(s snapshot, before, planned placement.Assignment, private Private,
 // changedTopic returns a sentence if the topic was re-created or has another number of partitions.
 func changedTopic(s snapshot, partitions int, private Private) string {
 	if private.TopicID != "" && s.ID != "" && private.TopicID != s.ID {
-		return fmt.Sprintf("Topic %q was deleted and re-created: its id was %s and is %s.", s.Name, private.TopicID, s.ID)
+		return fmt.Sprintf("Topic %q was deleted and re-created, or the provider is connected to another cluster: its id was %s and is %s.",
+			s.Name, private.TopicID, s.ID)
 	}
 	if len(s.target) != partitions {
 		return fmt.Sprintf("Topic %q has %s, and the plan was made from %d.", s.Name, display.Count(len(s.target), "partition"), partitions)

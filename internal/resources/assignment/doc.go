@@ -7,6 +7,7 @@
 //	fields.go    Fields, their schema and validation; the declared numbers, brokers and replicas
 //	part.go      Part, the values that it takes and returns, and the refresh
 //	plan.go      the planned replicas, and the errors and warnings of a plan
+//	ignorechanges.go  the declared values that ignore_changes keeps from taking effect
 //	compute.go   the replicas that a declaration leads to, for an existing and for a new topic
 //	layout.go    the facts that these are computed from: replicas, brokers, and which replicas are unhealthy
 //	count.go     plan and apply on clusters that assign replicas themselves, or hide them

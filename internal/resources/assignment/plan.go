@@ -131,6 +131,7 @@ func (p *operation) update(ctx context.Context) {
 		p.rejectDeclaration(err, before, brokers)
 		return
 	}
+	p.warnOfIgnored(wanted)
 	changes := !wanted.Equal(before)
 	p.Planned.setAssignment(wanted)
 	p.Planned.ReassignmentPending = plannedPending(changes, p.Planned.WaitForCompletion, p.State.ReassignmentPending, p.Private)

@@ -34,7 +34,9 @@ func (p *Part) PlanCreate(ctx context.Context, r Request) (Values, diag.Diagnost
 		o.diags.Append(noteSuccessor(ctx, r)...)
 	}
 	switch {
-	case o.diags.HasError() || o.Run.Kafka == nil:
+	case o.diags.HasError():
+	case o.Run.Kafka == nil:
+		o.diags.Append(p.warnUnlistedResets(r.Config)...)
 	case r.Config.namesKnown():
 		o.checkCreate(ctx)
 	default:

@@ -45,7 +45,7 @@ func (o *operation) inspectIncomplete(ctx context.Context, change configset.Chan
 // inspectIncompleteCreate is for a create whose declared or unmanaged names are unknown, so that it may reset
 // any undeclared config.
 func (o *operation) inspectIncompleteCreate(ctx context.Context) {
-	if !o.Run.ChecksRisks() || !hasRisks(o.Entity) {
+	if !o.Run.ChecksRisks() {
 		return
 	}
 
@@ -57,6 +57,11 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 
 	own, _ := ownConfigs(o.Entity, current.Configs)
 	change, _ := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
+
+	// The plan of a replacement shows the configs of the state, and Terraform drops its warnings.
+	if (current.Err != nil || len(change.Delete) > 0) && !o.Run.Managed(claimed(o.Entity)).IsInState() {
+		o.diags.Append(o.warnUnlistedResets(o.Config)...)
+	}
 	if current.Err != nil {
 		o.Config.Config = types.MapUnknown(types.StringType) // any config may change
 	}
@@ -99,14 +104,27 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 
 // planUnknownEntity applies fail_on_risks to configs of a topic or a broker whose name is not known until the apply.
 func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
+	diags := p.warnUnlistedResets(r.Config)
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
 	if !hasRisks(r.Entity) && !isBroker {
-		return nil
+		return diags
 	}
 
-	return p.Run.CheckRisks(ctx, riskcheck.UnnamedConfigs{
+	return append(diags, p.Run.CheckRisks(ctx, riskcheck.UnnamedConfigs{
 		NewTopic: r.Config.NewTopic(riskcheck.UnknownName),
 		OfBroker: isBroker,
 		Keys:     append(r.Config.desired().Keys(), r.Config.unknownKeys(r.Entity)...),
-	})
+	})...)
+}
+
+// warnUnlistedResets returns the one warning of a plan about all creates whose resets it cannot list. It names no
+// object, so that it is the same in every order.
+func (p *Part) warnUnlistedResets(config Values) diag.Diagnostics {
+	if slices.Contains(p.patterns(config), "*") || !p.Run.Once("resets are not listed") {
+		return nil
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic("Plan cannot list the configs that a create resets",
+		"A new resource resets all configs that are set on its object and that it does not declare. For this resource, and maybe for "+
+			"others, the object, the names of the configs or the connection is not known until the apply. If the object exists, "+
+			"a reset can delete records, and only fail_on_risks stops that in the apply. To review the resets, use values that are known at plan.")}
 }

@@ -28,3 +28,20 @@ func TestOutageAndLockoutByQuotas(t *testing.T) {
 	h.Destroy(exception).Warning(t, "Quota of").Expect(t, "10 bytes per second", "Risk: outage:quota/user="+name+"_client-id=web")
 	h.Destroy(tiny).None(t)
 }
+
+func TestApplyJudgesOnlyQuotasThatThePlanHasNotSeen(t *testing.T) {
+	h, entity := acctest.NewHarness(t, testbed.Shared(t)), values{"user": testbed.UniqueName(t)}
+	rates := func(producer, consumer int) values {
+		return values{"entity": entity, "config": values{"producer_byte_rate": producer, "consumer_byte_rate": consumer}}
+	}
+	r := h.Create(kafkaQuota, rates(1000, 1000))
+	approved := h.Plan(r, rates(10, 2000))
+	h.Apply(r.Copy(), rates(1000, 3000))
+
+	h.Provider["fail_on_risks"] = []string{"outage"}
+	h.ApplyPlan(approved).OneWarning(t).Expect(t, "Apply replaced", "consumer_byte_rate = 3000")
+
+	t.Log("The create of a replacement is judged against the quotas before its destroy.")
+	h.ApplyPlan(h.Walk().Replace(r, rates(10, 2000))).NoErrors(t)
+	h.Empty(r, rates(10, 2000))
+}

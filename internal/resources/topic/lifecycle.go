@@ -65,8 +65,9 @@ func (r *Resource) checkState(f former, was, is string) diag.Diagnostics {
 	diags := r.run.CheckRefreshed(claimOf(name), "kafka_topic")
 	if was != "" && was != is && !diags.HasError() {
 		diags.AddWarning(fmt.Sprintf("Topic %q was re-created", name),
-			fmt.Sprintf("It was deleted and created again outside Terraform: its id was %s and is %s. "+
-				"Terraform manages the new topic from now on.", was, is))
+			fmt.Sprintf("It was deleted and created again outside Terraform, or the provider is connected to another cluster: "+
+				"its id was %s and is %s. Terraform manages the new topic from now on. "+
+				"To rule out another cluster, set cluster_id in the provider block.", was, is))
 	}
 	return diags
 }
@@ -334,5 +335,6 @@ func (r *Resource) checkID(ctx context.Context, id string, request configs.Reque
 
 func wasRecreated(name, was, is, effect string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(fmt.Sprintf("Topic %q was re-created", name),
-		fmt.Sprintf("It was deleted and created again since the plan: its id was %s and is %s. %s. Plan again.", was, is, effect))
+		fmt.Sprintf("It was deleted and created again since the plan, or the provider is connected to another cluster: "+
+			"its id was %s and is %s. %s. Plan again.", was, is, effect))
 }

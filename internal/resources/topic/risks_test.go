@@ -321,8 +321,5 @@ resource "kafka_topic_config" "all" {
 
 	w.Setenv("KAFKA_ACCEPT_RISKS", "unread_data_loss:"+used)
 	w.Run("plan", "-out=plan").Succeeds()
-	if strings.HasPrefix(w.Run("version").Stdout, "Terraform v1.11.") { // it shows the provider that this is an apply
-		w.Setenv("KAFKA_ACCEPT_RISKS", "")
-	}
 	w.Run("apply", "plan").Succeeds().Says("50 added")
 }

@@ -235,9 +235,9 @@ func TestRecreatedTopicIsNotDeleted(t *testing.T) {
 	}
 	b.awaitPartitions(t, 0)
 	b.Cluster.CreateTopic(t, b.topic, 7, 1, nil)
-	b.ApplyPlan(p).One(t).Expect(t, b.topic, "re-created", "Nothing was deleted")
+	b.ApplyPlan(p).One(t).Expect(t, b.topic, "re-created", "another cluster", "Nothing was deleted")
 	b.expectSize(t, 7, 1)
-	b.Walk().Refresh(r).OneWarning(t).Expect(t, b.topic, "re-created")
+	b.Walk().Refresh(r).OneWarning(t).Expect(t, b.topic, "re-created", "another cluster", "cluster_id")
 }
 
 // The plan was made for another topic, which has the same replicas.

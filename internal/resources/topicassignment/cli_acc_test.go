@@ -97,3 +97,23 @@ func TestAccTopicAssignment_listsByNumber(t *testing.T) {
 		w.Run("plan", "-no-color").Exits(1).Says(says, "with kafka_topic_assignment.test").SaysNot("panic")
 	}
 }
+
+func TestAccTopicAssignment_ignoredAssignment(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	topic, w := b.topic(lists{{1}}), cli.New(t)
+	declare := func(attributes string) {
+		w.Write("main.tf", cli.ProviderBlock(b.rec.BootstrapServers())+fmt.Sprintf(`
+resource "kafka_topic_assignment" "test" {
+  topic = %q
+  %s
+  lifecycle { ignore_changes = [assignment] }
+}
+`, topic, attributes))
+	}
+
+	declare("partitions = 1")
+	w.Run("apply", "-auto-approve").Succeeds().SaysNot("ignore_changes prevents")
+	declare("partitions = 2\nreplication_factor = 2\nplacement = { brokers = [2, 3] }")
+	w.Run("plan").Succeeds().Says("ignore_changes prevents", topic, "partitions and replication_factor and placement")
+}

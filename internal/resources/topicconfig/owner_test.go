@@ -229,7 +229,7 @@ func TestSavedPlanMakesOnlyTheChangesItShowed(t *testing.T) {
 	p := b.tf.Plan(b.resource, b.declare(next))
 	planned(t, p, acctest.Update, next)
 	b.outside(map[string]any{"segment.ms": "1800000", "flush.ms": nil, "segment.bytes": "1048576"})
-	b.tf.ApplyPlan(p).None(t)
+	b.tf.ApplyPlan(p).OneWarning(t).Expect(t, b.topic, `segment.ms = "1800000"`)
 	b.wrote(map[string]any{"segment.ms": "7200000", "flush.ms": nil})
 	b.has(configs{"segment.ms": "7200000", "segment.bytes": "1048576"})
 	planned(t, b.tf.Plan(b.resource, b.declare(next)), acctest.Update, next)

@@ -55,7 +55,11 @@ func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
 				}
 				b.rec.Reset()
 				p := b.tf.Plan(b.resource, config)
-				p.Diagnostics.None(t)
+				if config["topic"] == acctest.Unknown {
+					p.Diagnostics.OneWarning(t).Expect(t, unlistedResets)
+				} else {
+					p.Diagnostics.None(t)
+				}
 				if config["topic"] == acctest.Unknown && action == acctest.Update {
 					action = acctest.Replace
 				}
@@ -126,7 +130,9 @@ func TestUnknownProviderAttributeNeedsNoClusterInAPlan(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b.rec.Reset()
 			tf := acctest.New(t, attributes)
-			planned(t, tf.Walk().Plan(tf.Resource(typeName), config), acctest.Create, configs{"segment.ms": "3600000"})
+			create := tf.Walk().Plan(tf.Resource(typeName), config)
+			create.Diagnostics.OneWarning(t).Expect(t, unlistedResets)
+			plans(t, create, acctest.Create, configs{"segment.ms": "3600000"})
 			planned(t, tf.Walk().Plan(b.resource.Copy(), b.declare(configs{"segment.ms": "1"})), acctest.Update, configs{"segment.ms": "1"})
 			tf.Walk().Plan(b.resource.Copy(), nil).Diagnostics.None(t)
 			says := func(got acctest.Diagnostic) {
@@ -163,4 +169,17 @@ func TestEnvironmentVariablesReplaceMissingAttributes(t *testing.T) {
 	resource := tf.Resource(typeName)
 	tf.Apply(resource, b.declare(configs{"segment.ms": "3600000"})).None(t)
 	b.has(configs{"segment.ms": "3600000", "flush.ms": "5000"})
+}
+
+const unlistedResets = "cannot list the configs that a create resets"
+
+func TestPlanWarnsOnceOfResetsThatItCannotList(t *testing.T) {
+	b := newBench(t, configs{"flush.ms": "5000"})
+	unnamed := values{"topic": acctest.Unknown}
+
+	w := b.tf.Walk()
+	w.Plan(b.tf.Resource("kafka_topic"), values{"name": acctest.Unknown, "config": configs{}}).Diagnostics.None(t)
+	w.Plan(b.tf.Resource(typeName), unnamed.With("unmanaged_keys", []string{"*"})).Diagnostics.None(t)
+	w.Plan(b.resource, b.declare(acctest.Unknown)).Diagnostics.Warning(t, "Plan cannot list").Expect(t, unlistedResets)
+	w.Plan(b.tf.Resource(typeName), unnamed).Diagnostics.None(t)
 }

@@ -225,8 +225,12 @@ func (w *Walk) Destroy(p *Plan) Diagnostics {
 		t.Errorf("A destroy left %s and said:\n%s", state, diags)
 	}
 	// With create_before_destroy, the new object is already in the state.
-	if state.IsNull() && !p.made {
+	switch {
+	case p.made:
+	case state.IsNull():
 		r.state, r.private, r.identity = tftypes.Value{}, nil, nil
+	default:
+		r.state, r.private = state, resp.Private
 	}
 	return diags
 }

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package permissions_test
+
+import (
+	"testing"
+	"time"
+)
+
+// The plan user has seen that the reset is harmless. The apply user may not read the facts for that.
+func TestApplyWarnsOfAFactThatItMayNotRead(t *testing.T) {
+	h := newHarness(t)
+	h.Provider["fail_on_risks"] = []string{"data_loss", "outage"}
+
+	for missing, granted := range map[string][]string{
+		"DESCRIBE on Topic":           {"ALTER_CONFIGS"},
+		"DESCRIBE_CONFIGS on Cluster": {"ALTER_CONFIGS", "DESCRIBE"},
+	} {
+		topic := h.Cluster.UniqueTopic(t, 1, 1)
+		h.applied(topicConfig, ofTopic(topic, configs{"retention.ms": "-1"}))
+		h.Cluster.ProduceAged(t, topic, 0, 10, time.Hour)
+		for _, operation := range granted {
+			h.grant(onTopic(operation, topic))
+		}
+
+		diags := h.ApplyPlan(h.admin.Plan(h.Resource(topicConfig), ofTopic(topic, configs{})))
+		diags.NoErrors(t)
+		diags.Expect(t, "Risk of a write was not checked", missing)
+	}
+}
