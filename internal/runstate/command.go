@@ -175,11 +175,6 @@ func (c *Command) isCertainlyApply() bool {
 	return c.IsApplying() || c.announcesApply && c.ExpectsApply() && !c.refreshed.Load()
 }
 
-// hidesApply reports whether this version shows an apply only by its first write.
-func (c *Command) hidesApply() bool {
-	return c.expected == expectsEither || c.expected != "" && !c.announcesApply
-}
-
 // FailsAsAWhole reports whether Terraform discards the results of all resources after the error of one. It
 // keeps those of an apply and of other plans, and may write a configuration from those of an import.
 func (c *Command) FailsAsAWhole() bool {

@@ -48,7 +48,7 @@ func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 		case f.IsNote():
 			diags.AddWarning(f.Summary, f.Detail)
 		case r.Risks.Fails(f) && !r.Command.isCertainlyApply():
-			diags.Append(stop(f, r.stopsPlan()+" "+r.howToAccept(f)))
+			diags.Append(stop(f, "fail_on_risks stops this plan. "+r.howToAccept(f)+" Then plan again."))
 		case !f.Quiet:
 			diags.Append(r.warning(f))
 		}
@@ -77,13 +77,6 @@ func IsInvalid(diags diag.Diagnostics) bool {
 		_, isRisk := d.(riskError)
 		return !isRisk
 	})
-}
-
-func (r *Run) stopsPlan() string {
-	if r.Command.hidesApply() {
-		return "fail_on_risks stops this plan. If you were applying a saved plan, plan again."
-	}
-	return "fail_on_risks stops this plan."
 }
 
 func (r *Run) howToAccept(f risk.Finding) string {

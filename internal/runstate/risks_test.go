@@ -34,7 +34,7 @@ func TestRisksFailUnlessTheApplyIsCertain(t *testing.T) {
 }
 
 func TestReportNamesTheEntriesOfAcceptRisks(t *testing.T) {
-	const remedy = `To make the change anyway, add "outage:orders@2027-02-08" to accept_risks or KAFKA_ACCEPT_RISKS.` + "\n\n"
+	const remedy = `To make the change anyway, add "outage:orders@2027-02-08" to accept_risks or KAFKA_ACCEPT_RISKS. Then plan again.` + "\n\n"
 	now := time.Date(2027, 1, 31, 20, 0, 0, 0, time.FixedZone("New York", -5*3600))
 
 	for entry, want := range map[string]string{

@@ -63,7 +63,10 @@ var rows = []row{
 		expose:          cell.setRetention, isWritten: cell.hasOtherRetention,
 	},
 	{
-		typeName: "kafka_topic", risk: "data_loss", object: `name = "NAME"`, createsTopic: true,
+		typeName: "kafka_topic", risk: "data_loss", createsTopic: true,
+		object: `
+  name       = "NAME"
+  assignment = { "0" = [BROKER] }`,
 		start:           `config = { "retention.ms" = "` + fiveDays + `" }`,
 		update:          `config = { "retention.ms" = "` + eightDays + `" }`,
 		unknownValue:    `config = { "retention.ms" = "LATER` + eightDays + `" }`,
