@@ -46,6 +46,7 @@ type Command struct {
 	discarded sync.Map
 
 	current currentPlan
+	priors  priorStates
 }
 
 type expectation string

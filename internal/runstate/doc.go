@@ -6,6 +6,7 @@
 //	command.go   Command: all guesses about the command that Terraform runs
 //	plan.go      Plan: the data that must not outlive one plan; topics.go has its names of topics
 //	nextplan.go  where one plan ends and the next begins, in terraform test and Stacks
+//	priorstates.go  the refreshed states, which the destroy of a deleted block lacks
 //	registry.go  the objects of a plan or apply, and their keys
 //	owners.go    one owner for each object, and one writer at a time
 //	handover.go  the one rule for an object that one resource destroys and another declares

@@ -76,7 +76,11 @@ func (c *Command) SawConfig(typeName string, config *tfprotov6.DynamicValue, isK
 
 // SawState records that Terraform has sent the stored state of a resource.
 func (c *Command) SawState(typeName string, state *tfprotov6.RawState) {
-	if !c.spansPlans || state == nil {
+	if state == nil {
+		return
+	}
+	c.keepState(typeName, state.JSON)
+	if !c.spansPlans {
 		return
 	}
 	d := digestOf("state", typeName, state.JSON)

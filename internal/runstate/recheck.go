@@ -36,17 +36,22 @@ const (
 	AccessTakeover
 	// Drift replaces a value that is neither that of the state nor the planned one.
 	Drift
+	// Untracked replaces a value that the state does not have. A new plan would not change that, so it stops only for
+	// fail_on_risks.
+	Untracked
 	// ComputedMoves are those of a balance, which its apply chooses.
 	ComputedMoves
 )
 
-// RechecksCreates reports whether RecheckRisks judges other writes than a Drift, so that a resource can skip requests
-// of its own.
+// isAlwaysJudged reports whether the risks of such a write are warnings if they do not stop it.
+func (k WriteKind) isAlwaysJudged() bool { return k == Drift || k == Untracked }
+
+// RechecksCreates reports whether RecheckRisks judges a takeover, so that a resource can skip requests of its own.
 func (r *Run) RechecksCreates() bool { return r.Kafka != nil && len(r.Risks.FailOn) > 0 }
 
 // RecheckRisks is the check right before a write. After an error, the resource must not make it.
 func (r *Run) RecheckRisks(ctx context.Context, w Write) (diags diag.Diagnostics) {
-	if w.Kind != Drift && !r.RechecksCreates() {
+	if !w.Kind.isAlwaysJudged() && !r.RechecksCreates() {
 		return nil
 	}
 
@@ -73,7 +78,9 @@ func (r *Run) verdict(w Write, f risk.Finding, unnamed []string) diag.Diagnostic
 			f.Detail += "\n\n" + w.Present
 		}
 		return stop(f, r.stopsWrite(w, f))
-	case w.Kind == Drift && !f.IsNote() && !f.Quiet: // no plan has shown it
+	case f.IsNote(), f.Quiet:
+		return nil
+	case w.Kind.isAlwaysJudged(), r.Risks.Fails(f): // the second is accepted only for an unknown name
 		return r.warning(f)
 	default:
 		return nil
@@ -85,7 +92,7 @@ func (k WriteKind) stops(policy risk.Policy, f risk.Finding, unnamed []string) b
 	case Drift:
 		policy.FailOn = append(slices.Clone(policy.FailOn), risk.DataLoss)
 		return policy.Fails(f)
-	case ComputedMoves:
+	case Untracked, ComputedMoves:
 		return policy.Fails(f)
 	default:
 		isAccepted := func(object string) bool { return policy.AcceptedBy(risk.Finding{Risk: f.Risk, Object: object}) != "" }
@@ -97,7 +104,7 @@ func (r *Run) stopsWrite(w Write, f risk.Finding) string {
 	remedy := " " + cmp.Or(w.Effect, "Nothing was written.") + " Plan again to review the real change."
 	switch w.Kind {
 	case Drift:
-		return "The plan was made for other values." + remedy
+		return "They were changed outside Terraform since the last refresh." + remedy
 	case ComputedMoves:
 		return "fail_on_risks stops the moves that this apply has computed. Plan again."
 	default:
@@ -116,7 +123,7 @@ func Replaced(key Key, lines []string) diag.Diagnostics {
 		return nil
 	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Apply replaced changes to "+key.String(),
-		"These values were changed outside Terraform, and the plan was made for other ones. Apply replaced them:\n\n"+
+		"These values were changed outside Terraform since the last refresh. Apply replaced them:\n\n"+
 			strings.Join(lines, "\n")+"\n\nTo restore a value, declare it.")}
 }
 

@@ -5,6 +5,8 @@ package permissions_test
 import (
 	"testing"
 	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // The plan user has seen that the reset is harmless. The apply user may not read the facts for that.
@@ -27,4 +29,14 @@ func TestApplyWarnsOfAFactThatItMayNotRead(t *testing.T) {
 		diags.NoErrors(t)
 		diags.Expect(t, "Risk of a write was not checked", missing)
 	}
+}
+
+// No apply judges this update, so its plan must not pass in silence.
+func TestUnknownReplicationFactorOfAnUpdateGetsANote(t *testing.T) {
+	h := acctest.NewHarness(t, own.Cluster(t))
+	config := values{"topic": h.Cluster.UniqueTopic(t, 1, 2), "replication_factor": 2}
+	r := h.Create(topicAssignment, config)
+
+	h.Provider["fail_on_risks"] = []string{"outage"}
+	h.Plan(r, config.With("replication_factor", acctest.Unknown)).Diagnostics.OneWarning(t).Expect(t, "keeps enough replicas")
 }

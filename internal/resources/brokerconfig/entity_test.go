@@ -36,6 +36,10 @@ func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
 		r := h.Resource(typeName)
 		p := h.Plan(r, config)
 		for _, d := range p.Diagnostics {
+			if config["broker_id"] == acctest.Unknown {
+				p.Diagnostics.OneWarning(t).Expect(t, "cannot list the configs")
+				continue
+			}
 			// An unknown map may have any config, and other tests leave records in internal topics.
 			if config["config"] != acctest.Unknown || !d.Warning || d.Summary != "Risk of a planned change was not checked" {
 				t.Errorf("Unexpected %s", d)

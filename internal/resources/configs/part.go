@@ -44,6 +44,8 @@ type Request struct {
 	Plan Values
 	// State has the prior values, if there are any.
 	State Values
+	// Refreshed has the values that the plan of a destroy has seen, if they may differ from State.
+	Refreshed *Values
 	// ReloadStores: an update also writes the declared configs of keystores and truststores, so that the
 	// broker reads the files again.
 	ReloadStores bool

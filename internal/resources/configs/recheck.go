@@ -45,15 +45,17 @@ func (o *operation) judgeCreate(ctx context.Context, present kafkaapi.EntityConf
 	change, _ := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 
 	// After a rename without a moved block, the create restores what the destroy has reset a moment ago.
-	restored := configset.Change{Set: o.Run.Managed(claimed(o.Entity)).Reset}.Only(change.Keys())
-	return o.judge(ctx, runstate.Takeover, change, restored, present)
+	reset := configset.Change{Set: o.Run.Managed(claimed(o.Entity)).Reset}
+	if !reset.Empty() {
+		o.Written = fmt.Sprintf("Only the destroy of the former resource was applied, which has reset %s.", display.AllNames(reset.Keys()))
+	}
+	return o.judge(ctx, runstate.Takeover, change, reset.Only(change.Keys()), present)
 }
 
 // recheckChange judges the part of an update or a destroy that replaces other values than those of the state. It returns
 // the warnings for the time after the write.
 //
-// After a stop, o.State has the present values. Terraform plans a deleted block, and every resource with
-// -refresh=false, from the stored state, so the next apply would be stopped again.
+// After a stop, o.State has the present values. With -refresh=false, the next apply would otherwise stop again.
 func (o *operation) recheckChange(ctx context.Context, change configset.Change) (afterWrite diag.Diagnostics, err error) {
 	if o.isOfCreatedTopic(ctx) {
 		return nil, nil
@@ -68,7 +70,7 @@ func (o *operation) recheckChange(ctx context.Context, change configset.Change) 
 	}
 
 	drifted, untracked := o.unreviewed(change, present)
-	kind, keys := runstate.Takeover, slices.Concat(drifted, untracked)
+	kind, keys := runstate.Untracked, slices.Concat(drifted, untracked)
 	if len(drifted) > 0 {
 		kind = runstate.Drift
 	}
@@ -105,11 +107,12 @@ func (o *operation) unreviewed(change configset.Change, present kafkaapi.EntityC
 	throttles := slices.Concat(kafkaapi.ThrottledReplicasKeys(), configset.BrokerThrottleKeys())
 	own, _ := ownConfigs(o.Entity, present.Configs, o.remembered.stillShownAsDefault(o.prior, present)...)
 
-	drifted, untracked = configset.Unreviewed(change.Only(without(change.Keys(), throttles)), o.prior, own, o.unmanagedInState())
-	if !o.Run.RechecksCreates() {
-		untracked = nil
+	seen := o.prior
+	if o.Refreshed != nil {
+		seen = o.Refreshed.state()
+		seen.DeclaredKeys = o.prior.DeclaredKeys
 	}
-	return drifted, untracked
+	return configset.Unreviewed(change.Only(without(change.Keys(), throttles)), seen, own, o.unmanagedInState())
 }
 
 // unmanagedInState returns the keys that a refresh leaves out of the state.

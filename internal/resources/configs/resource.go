@@ -298,7 +298,13 @@ func (r *Resource[M, P]) Delete(ctx context.Context, req resource.DeleteRequest,
 		return
 	}
 	entity, _ := state.Entity()
-	kept, diags := r.part.Destroy(ctx, Request{Entity: entity, State: state.Common().Values, Private: req.Private, Remember: resp.Private})
+	refreshed := shared.Refreshed(ctx, r.part.Run, r.Type, req.State, *state, func(m M) runstate.Key {
+		entity, _ := P(&m).Entity()
+		return claimed(entity)
+	})
+	kept, diags := r.part.Destroy(ctx, Request{
+		Entity: entity, State: state.Common().Values, Refreshed: new(P(&refreshed).Common().Values), Private: req.Private, Remember: resp.Private,
+	})
 	resp.Diagnostics.Append(diags...)
 	if diags.HasError() {
 		state.SetValues(kept)

@@ -324,7 +324,8 @@ func (o *Object[Model]) Delete(ctx context.Context, req resource.DeleteRequest, 
 	}
 
 	var none Model
-	afterWrite, ok := o.recheck(ctx, none, none, state, &resp.State, &resp.Diagnostics)
+	refreshed := Refreshed(ctx, o.Run, o.TypeName, req.State, state, o.Kind.Key)
+	afterWrite, ok := o.recheck(ctx, none, none, refreshed, &resp.State, &resp.Diagnostics)
 	if !ok {
 		return
 	}

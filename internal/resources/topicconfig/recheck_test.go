@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -138,4 +139,26 @@ func TestCreateMayRestoreWhatTheSameApplyHasReset(t *testing.T) {
 	w.Apply(destroy, nil).None(t)
 	w.Apply(create, nil).None(t)
 	b.has(retention(twoDays))
+}
+
+func TestValueOutsideTheStateIsJudgedWithoutStoppingEachApply(t *testing.T) {
+	b := newBench(t, retention("-1"))
+	p := b.savedUpdate(b.declare(configs{}).With("unmanaged_keys", []string{"retention.ms"}), b.declare(retention(oneDay)))
+
+	b.tf.Provider["fail_on_risks"] = []string{"data_loss"}
+	b.tf.ApplyPlan(p).One(t).Expect(t, `retention.ms = "-1"`, "Risk: data_loss:"+b.topic)
+	delete(b.tf.Provider, "fail_on_risks")
+	b.tf.ApplyPlan(p).OneWarning(t).Expect(t, "unlimited -> 1 day", "Risk: data_loss:"+b.topic)
+}
+
+func TestAccTopicConfig_deletedBlockWithAChangeThatThePlanHasShown(t *testing.T) {
+	w, b := cli.New(t), newBench(t, nil)
+	w.Write("main.tf", cli.ProviderBlock(b.cluster.BootstrapServers())+resourceBlock("deleted", b.topic, retention(oneDay)))
+	w.Run("apply", "-auto-approve").Succeeds()
+	b.outside(map[string]any{"retention.ms": "-1"})
+	b.produceOld()
+
+	w.Write("main.tf", cli.ProviderBlock(b.cluster.BootstrapServers()))
+	w.Run("apply", "-auto-approve").Succeeds().Says("unlimited -> 7 days", "1 destroyed").SaysNot("Apply replaced")
+	b.has(configs{})
 }
