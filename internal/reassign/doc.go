@@ -9,6 +9,7 @@
 //	prepare.go    the first reads for a new job, and the throttles that it takes over
 //	task.go       the reassignment of one partition, and when it is done
 //	submit.go     the steps of a submission: select, check, throttle, submit
+//	release.go    when throttles are removed, and the jobs that wait for that
 //	schedule.go   which reassignments may start now, by the limit of each broker
 //	admit.go      the last check before a submission: health and live brokers; obstacle.go has its error
 //	gate.go       whether copies fit into the directories that Kafka will choose; shortage.go says why not

@@ -52,8 +52,10 @@ type loop struct {
 	listed Listed
 	// lacksTurns: the order of the waiting tasks is not final.
 	lacksTurns bool
-	// releasable: something has ended since unneeded throttles were last removed.
-	releasable bool
+	// releaseBy is when unneeded throttles must be removed. It is zero if nothing has ended since the last time.
+	releaseBy time.Time
+	// returning are the jobs that have ended, and return when their throttle is removed.
+	returning []*activeJob
 	// warnings are for the next job that returns.
 	warnings []string
 }
@@ -145,7 +147,9 @@ func (l *loop) runRound(ctx, round context.Context) {
 		f = facts{} // replicas have left their directories
 	}
 	l.submit(round, f, now)
-	l.release(round)
+	if l.isReleaseDue() {
+		l.release(round)
+	}
 }
 
 // read polls the topics of all jobs, and returns the time.
@@ -239,7 +243,7 @@ func (l *loop) updateTasks(j *activeJob, now time.Time) (err error) {
 			l.noteDeparture(t.Removing(), now)
 		}
 		if over {
-			l.releasable = true
+			l.releaseSoon()
 		} else if t.stage == inFlight && t.confirmations > 0 {
 			l.pause = firstPoll // the poll that confirms it follows soon
 		}
@@ -272,6 +276,9 @@ func (l *loop) updateDetached(now time.Time) {
 		if position == arrived {
 			l.noteDeparture(t.Removing(), now)
 		}
+		if position != moving {
+			l.releaseSoon()
+		}
 		return position != moving
 	})
 }
@@ -297,19 +304,22 @@ func (l *loop) end(ctx, round context.Context, ended map[*activeJob]error) bool 
 	l.cancel(ctx, cancelled)
 	l.detached = append(l.detached, slices.DeleteFunc(left, func(t *task) bool { return t.stage != inFlight })...)
 	l.jobs = slices.DeleteFunc(l.jobs, func(j *activeJob) bool { _, is := ended[j]; return is })
-	l.releasable = true
 	if early { // the time of these jobs may be over, so the clean-up has its own
 		limited, cancel := context.WithTimeout(ctx, releaseTimeout)
 		defer cancel()
 		round = limited
 	}
-	l.release(round)
 	for j, err := range ended {
 		for _, t := range j.in(finished) {
 			l.meter.returned.add(t, l.meter.last)
 		}
-		j.close(l.throttler.Held(j.Topic), l.warnings, err)
-		l.warnings = nil
+		j.err, l.returning = err, append(l.returning, j)
+	}
+
+	if early || len(l.tasksIn(waiting)) == 0 {
+		l.release(round)
+	} else {
+		l.postponeRelease()
 	}
 	return len(cancelled) > 0
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
@@ -76,7 +77,7 @@ func (l *loop) prepare(round context.Context, first firstReads) {
 	}
 
 	l.warnings = append(l.warnings, l.throttler.TakeOver(round, first.throttled, earlier)...)
-	l.releasable = true
+	l.releaseBy = time.Now()
 	for _, t := range slices.Concat(l.tasksIn(waiting), l.inProgress()) {
 		t.measureSize(first.facts.LogDirs)
 	}

@@ -127,7 +127,7 @@ func (l *loop) isMoving(t *task) bool {
 
 func (l *loop) refuse(t *task, err error) {
 	t.stage, t.rejection = rejected, err
-	l.releasable = true
+	l.releaseSoon()
 }
 
 // isRejection reports whether a request was certainly not carried out. After other errors it may have
@@ -194,16 +194,6 @@ func movesOf(tasks []*task) []Move {
 		moves = append(moves, t.Move)
 	}
 	return moves
-}
-
-// release removes the throttle that no reassignment needs any more.
-func (l *loop) release(ctx context.Context) {
-	if !l.releasable {
-		return
-	}
-	l.releasable = false
-	needed := append(l.inProgress(), l.tasksIn(waiting)...)
-	l.warnings = append(l.warnings, l.throttler.Release(ctx, movesOf(needed))...)
 }
 
 // inProgress returns all reassignments that are in progress or may be, including those whose job has

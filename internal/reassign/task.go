@@ -71,7 +71,7 @@ func (j *activeJob) finished() bool {
 }
 
 // close fills in the outcome and lets Run return.
-func (j *activeJob) close(held throttle.Rates, warnings []string, err error) {
+func (j *activeJob) close(held throttle.Rates, warnings []string) {
 	o := Outcome{Rejected: RejectedError{}, Kept: map[int32]string{}, Throttle: held, Warnings: warnings, TopicState: j.seen}
 	o.DiskWarnings = j.diskWarnings
 	if !j.prepared {
@@ -94,10 +94,10 @@ func (j *activeJob) close(held throttle.Rates, warnings []string, err error) {
 	for _, list := range lists {
 		slices.Sort(*list)
 	}
-	if err == nil && j.CancelNow && len(o.InFlight) > 0 {
-		err = &NotCancelledError{o.Kept}
+	if j.err == nil && j.CancelNow && len(o.InFlight) > 0 {
+		j.err = &NotCancelledError{o.Kept}
 	}
-	j.outcome, j.err = o, err
+	j.outcome = o
 	close(j.done)
 }
 

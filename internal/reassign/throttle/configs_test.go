@@ -300,7 +300,7 @@ func TestThrottleIsRemovedWithTheLastReassignment(t *testing.T) {
 		topics     []string
 	}{
 		{"all go on", 100, []Move{first, second, other}, nil, nil},
-		{"one ends", 100, []Move{second, other}, []int32{2}, nil},
+		{"one ends", 100, []Move{second, other}, []int32{2}, []string{"a"}},
 		{"a topic ends", 100, []Move{other}, []int32{2, 3}, []string{"a"}},
 		{"all end", 100, nil, []int32{1, 2, 3, 4}, []string{"a", "b"}},
 		{"throttle removed from the configuration", 0, []Move{first, second, other}, []int32{1, 2, 3, 4}, nil},

@@ -113,8 +113,7 @@ func TestEntriesOfOtherToolsStay(t *testing.T) {
 	if got, want := b.lists(shared), (map[string]string{leaderList: "2:9,0:1,1:1", followerList: "0:2,1:3"}); !maps.Equal(got, want) {
 		t.Errorf("The lists are %v, want %v", got, want)
 	}
-	// The topic has another reassignment in progress. The entries of the ended one are removed with
-	// the next write.
+	// The topic has another reassignment in progress. The entries of the ended one are removed at once.
 	b.quiet(th.Release(t.Context(), moves[2:]))
 	b.set(shared, map[string]string{followerList: "0:2,1:3,2:8"}) // another tool adds one
 	next := move(shared, 2, []int32{1}, []int32{4})

@@ -22,15 +22,19 @@ import (
 const ratesTimeout = 10 * time.Second
 
 // Release removes the throttle that no reassignment needs any more: the rates of a broker when its last
-// one has ended, then entries. needed are the reassignments in progress and those still to be
-// submitted, of all jobs: a rate that is removed in between would have to be set again. If there is
-// nothing to remove it sends nothing, so it can be called often. Warnings name the rest, with
+// one has ended, then the entries of each partition that has ended. Kafka counts the replication of a listed replica
+// against the rate even if it is in sync, so these entries would starve the other copies.
+//
+// needed are the reassignments of all jobs that have their throttle, and waiting those that get it later. No rate stays
+// for the latter, because no entry would lead the next apply to it if this one is killed.
+//
+// If there is nothing to remove it sends nothing, so it can be called often. Warnings name the rest, with
 // commands to remove it.
-func (t *Throttler) Release(ctx context.Context, needed []Move) (warnings []string) {
+func (t *Throttler) Release(ctx context.Context, needed []Move, waiting ...Move) (warnings []string) {
 	brokers, topics := t.unneeded(needed)
 	if len(brokers) > 0 {
 		var err error
-		if warnings, err = t.releaseRates(ctx, brokers, needed); err != nil {
+		if warnings, err = t.releaseRates(ctx, brokers, needed, waiting); err != nil {
 			for _, id := range brokers {
 				t.brokers[id].stuck = true
 			}
@@ -47,9 +51,18 @@ func (t *Throttler) Release(ctx context.Context, needed []Move) (warnings []stri
 	return t.warnOnce(warnings)
 }
 
+// HasStale reports whether the last Release has failed to remove entries.
+func (t *Throttler) HasStale() bool {
+	for _, on := range t.topics {
+		if on.stale.size() > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // unneeded returns the brokers whose rates, and the topics whose entries, can be removed,
-// ascending. In topics that are still being reassigned it marks the entries of ended ones as
-// stale.
+// ascending. It marks these entries as stale.
 func (t *Throttler) unneeded(needed []Move) (brokers []int32, topics []string) {
 	var partitions map[string]map[int32]bool
 	busy := map[int32]bool{}
@@ -73,37 +86,40 @@ func (t *Throttler) unneeded(needed []Move) (brokers []int32, topics []string) {
 	for _, name := range keysOf(t.topics) {
 		on := t.topics[name]
 		on.stale = on.owned.where(func(r replica) bool { return !partitions[name][r.partition] })
-		if on.idle = partitions[name] == nil; on.idle && on.owned.size() > 0 {
+		if on.idle = partitions[name] == nil; on.stale.size() > 0 {
 			topics = append(topics, name)
 		}
 	}
 	return brokers, topics
 }
 
-// releaseEntries removes the owned entries from the lists as they are now, and waits until no live
+// releaseEntries removes the stale entries from the lists as they are now. For idle topics, it waits until no live
 // broker shows them any more, so that a plan right afterwards does not see them.
 func (t *Throttler) releaseEntries(ctx context.Context, names []string) (warnings []string) {
 	errs := map[string]error{}
 	var alterations []kafkaapi.Alteration
 	for name, found := range readLists(ctx, t.kafka, names, nil) {
 		errs[name] = found.err
-		if a := t.topics[name].change(name, found.lists, lists{}, t.topics[name].owned); found.err == nil && len(a.Set)+len(a.Delete) > 0 {
+		if a := t.topics[name].change(name, found.lists, lists{}, t.topics[name].stale); found.err == nil && len(a.Set)+len(a.Delete) > 0 {
 			alterations = append(alterations, a)
 		}
 	}
 	removed := map[string]lists{}
 	for _, result := range t.kafka.AlterConfigs(ctx, alterations, false) {
-		if errs[result.Entity.Name] = result.Err; result.Err == nil {
-			removed[result.Entity.Name] = t.topics[result.Entity.Name].owned
+		if errs[result.Entity.Name] = result.Err; result.Err == nil && t.topics[result.Entity.Name].idle {
+			removed[result.Entity.Name] = t.topics[result.Entity.Name].stale
 		}
 	}
 	for _, name := range names {
-		if err := errs[name]; err != nil && !errors.Is(err, kafkaapi.ErrUnknownTopic) {
+		switch on, err := t.topics[name], errs[name]; {
+		case err == nil, errors.Is(err, kafkaapi.ErrUnknownTopic):
+			on.wrote(on.stale, lists{})
+		case !on.idle: // the command would end the throttle of the other partitions
+			tflog.Warn(ctx, "ended reassignments are still throttled", map[string]any{"topic": name, "error": err.Error()})
+		default:
 			warnings = append(warnings, fmt.Sprintf("The throttled replicas of topic %q could not be removed: %v. The next plan shows them as reassignment_pending, and apply tries again. To remove them yourself: %s",
 				name, err, removeConfigs("topics", name, listKeys[:])))
-			continue
 		}
-		t.topics[name].wrote(t.topics[name].owned, lists{})
 	}
 	if len(removed) > 0 {
 		t.awaitEntriesRemoved(ctx, removed)
@@ -134,7 +150,7 @@ func (t *Throttler) awaitEntriesRemoved(ctx context.Context, removed map[string]
 }
 
 // releaseRates removes the rates of brokers unless reassignments of others need them.
-func (t *Throttler) releaseRates(ctx context.Context, ids []int32, needed []Move) (warnings []string, err error) {
+func (t *Throttler) releaseRates(ctx context.Context, ids []int32, needed, waiting []Move) (warnings []string, err error) {
 	limit := ratesTimeout
 	if deadline, ok := ctx.Deadline(); ok { // half of the time is for the entries
 		limit = min(limit, time.Until(deadline)/2)
@@ -147,7 +163,8 @@ func (t *Throttler) releaseRates(ctx context.Context, ids []int32, needed []Move
 	}
 	var stay []int32
 	for _, id := range ids {
-		if others[id] != "" {
+		isAwaited := func(m Move) bool { return slices.Contains(entriesOf(m).brokers(), id) }
+		if others[id] != "" && !slices.ContainsFunc(waiting, isAwaited) {
 			stay = append(stay, id)
 			delete(t.brokers, id)
 		}
@@ -157,7 +174,7 @@ func (t *Throttler) releaseRates(ctx context.Context, ids []int32, needed []Move
 			"Another apply with the same throttle_bytes_per_second removes them when its reassignments have ended. If they are still there then, remove them yourself: %s",
 			display.IDs(stay), others[stay[0]], removeRates(stay[0], rateKeys[:])))
 	}
-	ids = placement.Added(stay, ids)
+	ids = placement.Added(keysOf(others), ids)
 	removed, texts := make([][sides]int64, len(ids)), make([][]string, len(ids))
 	kafkaapi.EachBroker(ids, func(i int, id int32) { removed[i], texts[i] = releaseRatesOf(ctx, t.kafka, id, t.brokers[id]) })
 	t.restoreRates(ctx, ids, removed, needed)

@@ -136,7 +136,7 @@ func (s *setting) adoptEntries() {
 	}
 }
 
-// setEntries adds the missing entries to the lists, and removes stale ones with the same request.
+// setEntries adds the missing entries to the lists.
 func (s *setting) setEntries(ctx context.Context) {
 	var alterations []kafkaapi.Alteration
 	wanted := s.entries()
@@ -147,7 +147,7 @@ func (s *setting) setEntries(ctx context.Context) {
 		}
 		on := s.topic(name)
 		on.addOwned(on.current(s.found[name].lists).missing(add))
-		alterations = append(alterations, on.change(name, s.found[name].lists, add, on.stale))
+		alterations = append(alterations, on.change(name, s.found[name].lists, add, lists{}))
 	}
 	for _, result := range s.kafka.AlterConfigs(ctx, alterations, false) {
 		if result.Err != nil {
@@ -155,7 +155,7 @@ func (s *setting) setEntries(ctx context.Context) {
 			continue
 		}
 		on, add := s.topic(result.Entity.Name), wanted[result.Entity.Name]
-		on.wrote(on.stale.without(add), add.without(add.without(on.owned))) // an entry that a "*" covers is not owned
+		on.wrote(lists{}, add.without(add.without(on.owned))) // an entry that a "*" covers is not owned
 	}
 }
 

@@ -59,8 +59,7 @@ type Throttler struct {
 
 // topic is the account of a topic.
 type topic struct {
-	// owned are the entries to remove. stale are those of them whose reassignment has ended; they
-	// go with the next write.
+	// owned are the entries to remove. stale are those of them whose reassignment has ended.
 	owned, stale lists
 	// written and removed are the owned entries that writes have added and removed, wroteAt is the time of
 	// the last one. A broker may not show them yet.
@@ -158,7 +157,7 @@ func (on *topic) change(name string, found, add, remove lists) kafkaapi.Alterati
 
 // wrote notes a write that has succeeded.
 func (on *topic) wrote(removed, added lists) {
-	on.owned, on.stale = on.owned.without(removed), lists{}
+	on.owned, on.stale = on.owned.without(removed), on.stale.without(removed)
 	on.written = on.written.with(added).without(removed)
 	on.removed, on.wroteAt = on.removed.with(removed).without(added), time.Now()
 }
