@@ -127,7 +127,7 @@ func simulate(d dice) *cluster {
 
 	resources := c.newResources(d)
 	a := apply{settings: reassign.Settings{
-		ThrottleBytesPerSecond: oneOf[int64](d, 0, mib, mib),
+		ThrottleBytesPerSecond: oneOf[int64](d, 0, 4*mib, 12*mib),
 		MaxMovesPerBroker:      1 + d.IntN(3),
 		StallTimeout:           d.seconds(40, 120),
 	}}

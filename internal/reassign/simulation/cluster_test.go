@@ -27,7 +27,7 @@ type cluster struct {
 	partitions []*partition
 	configs    map[kafkaapi.Entity]*history[map[string]string]
 	awaited    kafkaapi.Awaited
-	// speed is how many bytes a replica copies in a second.
+	// speed is how many bytes a replica copies in a second without a throttle.
 	speed int64
 	// deletions are the removed logs that still take space, oldest first. deleteDelay is file.delete.delay.ms.
 	deletions   []deletion
@@ -77,6 +77,8 @@ type broker struct {
 type replica struct {
 	dir   *directory
 	bytes int64
+	// share is how many bytes it may copy in this second if it is not in sync.
+	share int64
 	// stuck is the time until which it does not fetch.
 	stuck time.Time
 	// unnoticed: its directory has failed and Kafka keeps it in sync. Kafka 4.4 can do that for an idle partition.
@@ -101,6 +103,9 @@ type partition struct {
 	taken   []int32
 	// move is the reassignment in progress, cancelled the last one that was cancelled.
 	move, cancelled *move
+	// ended is when its last move ended, and endedIn the apply that knew of that move.
+	ended   time.Time
+	endedIn *apply
 	// rests: nothing happens to it until an event or a request. That only saves time.
 	rests bool
 }
@@ -158,6 +163,8 @@ func (c *cluster) look() (unlock func()) {
 			c.events[0].do()
 			c.events, happened = c.events[1:], true
 		}
+		c.shareRates()
+		c.checkEndedMoves()
 		for _, p := range c.partitions {
 			if happened || !p.rests {
 				c.replicate(p)
@@ -192,10 +199,7 @@ func (c *cluster) isHealthy(p *partition, id int32) bool {
 func (c *cluster) replicate(p *partition) {
 	received, missing := false, int64(0)
 	if p.leader >= 0 && c.isOnline(p, p.leader) {
-		written := p.written
-		if c.now.Before(p.burstEnd) {
-			written += p.burst
-		}
+		written := c.writtenNow(p)
 		p.size += written
 		c.growth[len(c.growth)-1] += written * int64(len(p.replicas))
 
@@ -227,10 +231,7 @@ func (c *cluster) fetch(p *partition, id int32) int64 {
 
 	bytes, inSync := p.size-r.bytes, slices.Contains(p.inSync, id)
 	if !inSync {
-		bytes = min(bytes, c.speed)
-	}
-	if !inSync && p.move != nil && p.move.rate > 0 {
-		bytes = min(bytes, p.move.rate)
+		bytes = min(bytes, r.share)
 	}
 	r.bytes, r.dir.volume.free = r.bytes+bytes, r.dir.volume.free-bytes
 	if inSync {
@@ -333,6 +334,8 @@ func (c *cluster) endMove(p *partition, gone []int32) {
 		c.removeLog(p, id)
 	}
 	p.replicas, p.inSync = placement.Added(gone, p.replicas), placement.Added(gone, p.inSync)
+	c.liftRates(p.move)
+	p.ended, p.endedIn = c.now, p.move.known
 	p.adding, p.removing, p.move = nil, nil, nil
 }
 

@@ -8,6 +8,7 @@
 //
 //	cluster_test.go     brokers and partitions, and what Kafka does with them each second
 //	disks_test.go       directories, volumes and delayed deletion, and the rules about disks
+//	rates_test.go       the two throttle rates of each broker, and the replicas that share them
 //	requests_test.go    the requests of the provider, with their lag and their failures
 //	scenario_test.go    the faults of a seed, and the cluster for the executor
 //	invariants_test.go  what must hold for every move

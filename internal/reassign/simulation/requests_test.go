@@ -313,6 +313,7 @@ func (c *cluster) AlterConfigs(ctx context.Context, alterations []kafkaapi.Alter
 	}
 
 	c.checkOtherThrottles()
+	c.checkRatesAreListed()
 	return results
 }
 
