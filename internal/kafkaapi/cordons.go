@@ -6,17 +6,12 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 
-const (
-	// firstWithCordons is the first version of DescribeLogDirs with cordoned directories (KIP-1066, Kafka 4.3).
-	firstWithCordons = 5
-	// cordonsTimeout limits the wait for a broker that hangs.
-	cordonsTimeout = 5 * time.Second
-)
+// firstWithCordons is the first version of DescribeLogDirs with cordoned directories (KIP-1066, Kafka 4.3).
+const firstWithCordons = 5
 
 // IsCordoned reports whether all online directories are cordoned, so that the broker accepts no replicas.
 func (b BrokerLogDirs) IsCordoned() bool {
@@ -37,8 +32,6 @@ func (c *Client) describeCordons(ctx context.Context) (ids []int32, err error) {
 		return nil, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, cordonsTimeout)
-	defer cancel()
 	for _, broker := range c.WithConfiguredCordons(ctx, c.DescribeLogDirs(ctx, cluster.BrokerIDs(), nil)) {
 		if broker.IsCordoned() {
 			ids = append(ids, broker.Broker)
@@ -63,8 +56,6 @@ func (c *Client) WithConfiguredCordons(ctx context.Context, responses []BrokerLo
 		}
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, cordonsTimeout)
-	defer cancel()
 	configured := map[Entity]string{}
 	for _, described := range c.DescribeConfigs(ctx, brokers, DescribeConfigsOptions{Keys: []string{key}}) {
 		config, _ := FindConfig(described.Configs, key)

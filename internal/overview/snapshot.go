@@ -4,7 +4,6 @@ package overview
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -35,9 +34,6 @@ type Kafka interface {
 	DescribeAllReplicas(ctx context.Context, brokers []int32) []kafkaapi.BrokerLogDirs
 }
 
-// logDirsTimeout limits the wait for a broker that hangs.
-const logDirsTimeout = 10 * time.Second
-
 // Read fails only if the cluster lists no brokers or topics. Other errors are in the snapshot.
 func Read(ctx context.Context, kafka Kafka) (s Snapshot, err error) {
 	if s.Brokers, _, err = kafka.RegisteredBrokers(ctx); err != nil {
@@ -49,11 +45,8 @@ func Read(ctx context.Context, kafka Kafka) (s Snapshot, err error) {
 		return s, err
 	}
 
-	hangs := fmt.Errorf("%w: no response within %s", kafkaapi.ErrBrokerUnavailable, logDirsTimeout)
-	limited, cancel := context.WithTimeoutCause(ctx, logDirsTimeout, hangs)
-	defer cancel()
 	s.At = time.Now()
-	s.LogDirs = kafka.DescribeAllReplicas(limited, s.LiveBrokers())
+	s.LogDirs = kafka.DescribeAllReplicas(ctx, s.LiveBrokers())
 	return s, ctx.Err()
 }
 

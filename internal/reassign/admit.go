@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -35,17 +34,15 @@ type facts struct {
 
 // readFacts asks which brokers are alive, and some of them for their log directories, at the same time.
 // It asks for all replicas, because their number decides which directory gets a new one.
-func readFacts(ctx context.Context, kafka Kafka, brokers map[int32]bool, listed Listed, timeout time.Duration) facts {
+func (l *loop) readFacts(ctx context.Context, brokers map[int32]bool, listed Listed) facts {
 	if len(brokers) == 0 {
 		return facts{}
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
 
 	var registered []kafkaapi.Broker
 	var listing sync.WaitGroup
-	listing.Go(func() { registered = registeredBrokers(ctx, kafka) })
-	responses := kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), kafkaapi.EveryReplica())
+	listing.Go(func() { registered = registeredBrokers(ctx, l.kafka) })
+	responses := l.dirs.read(ctx, brokers, kafkaapi.EveryReplica())
 	listing.Wait()
 
 	f := facts{
@@ -59,7 +56,7 @@ func readFacts(ctx context.Context, kafka Kafka, brokers map[int32]bool, listed 
 	}
 	for id := range brokers {
 		_, isRead := f.disks[id]
-		f.lapsed[id] = !isRead && kafka.HasReportedSpace(id)
+		f.lapsed[id] = !isRead && l.kafka.HasReportedSpace(id)
 	}
 	return f
 }

@@ -33,7 +33,9 @@ func (l *loop) cancel(ctx context.Context, tasks []*task) {
 			brokers[id] = true
 		}
 	}
-	health := readFacts(ctx, l.kafka, brokers, nil, cancelTimeout/5).health
+	limited, endReading := context.WithTimeout(ctx, cancelTimeout/5)
+	defer endReading()
+	health := l.readFacts(limited, brokers, nil).health
 	l.readAgain(ctx, tasks)
 	for _, t := range tasks {
 		t.notCancelled = l.cannotCancel(t, health)

@@ -20,6 +20,7 @@
 //	together.go   whether the moves of all resources of a plan fit
 //	health.go     whether a move costs a good copy or cannot complete, for the plan and the executor
 //	logdirs.go    the log directories of brokers, and the sizes of replicas
+//	silent.go     reads them, without waiting for a silent broker in every round
 //	cancel.go     the only way to cancel a reassignment, without losing data
 //	elect.go      the only way to elect leaders
 //	progress.go   how far the copies are

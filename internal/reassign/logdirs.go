@@ -74,7 +74,7 @@ func LogDirsOf(responses []kafkaapi.BrokerLogDirs) LogDirs {
 	for _, response := range responses {
 		id := response.Broker
 		l.responded[id] = response.Err == nil
-		if errors.Is(response.Err, kafkaapi.ErrBrokerUnavailable) || errors.Is(response.Err, context.DeadlineExceeded) {
+		if isSilent(response) {
 			l.silent[id] = response.Err
 		}
 		for _, dir := range response.Dirs {
@@ -87,6 +87,11 @@ func LogDirsOf(responses []kafkaapi.BrokerLogDirs) LogDirs {
 		}
 	}
 	return l
+}
+
+// isSilent reports whether a broker has not responded. One that returns an error has.
+func isSilent(response kafkaapi.BrokerLogDirs) bool {
+	return errors.Is(response.Err, kafkaapi.ErrBrokerUnavailable) || errors.Is(response.Err, context.DeadlineExceeded)
 }
 
 func diskOf(reported []kafkaapi.LogDir) disk {

@@ -20,8 +20,6 @@ const (
 	// firstPoll and lastPoll are the shortest and the longest pause between two polls.
 	firstPoll = 50 * time.Millisecond
 	lastPoll  = 1500 * time.Millisecond
-	// readTimeout limits requests to single brokers: one that hangs must not hold up the others.
-	readTimeout = 5 * time.Second
 	// After an interrupt, requests in progress may continue for grace: if a write were cut off, its
 	// effect would be unknown. Then the clean-up has cancelTimeout and releaseTimeout.
 	grace          = 5 * time.Second
@@ -48,6 +46,7 @@ type loop struct {
 	lastRead    time.Time
 	failedReads int
 	meter       meter
+	dirs        *dirReader
 	// listed are all reassignments of the cluster, as of the last poll that has shown them.
 	listed Listed
 	// lacksTurns: the order of the waiting tasks is not final.
@@ -64,7 +63,7 @@ func newLoop(e *Executor) *loop {
 	now, interval := time.Now(), min(measureInterval, e.settings.StallTimeout/3)
 	return &loop{
 		Executor: e, notBefore: now.Add(gatherTime),
-		meter: meter{interval: interval, next: now.Add(interval), loggedAt: now},
+		meter: meter{interval: interval, next: now.Add(interval), lastBegan: now, loggedAt: now},
 	}
 }
 
@@ -72,6 +71,7 @@ func newLoop(e *Executor) *loop {
 func (l *loop) run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	l.dirs = newDirReader(ctx, l.kafka)
 	for l.acceptJobs() {
 		round, end := l.roundContext(ctx)
 		l.runRound(ctx, round)

@@ -296,8 +296,7 @@ func TestSilentBrokerDelaysNoPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: rest(1, 2), 2: flight()})}
 		kafka.dirs = func(ctx context.Context, id int32) kafkaapi.BrokerLogDirs {
-			<-ctx.Done()
-			return kafkaapi.BrokerLogDirs{Broker: id, Err: ctx.Err()}
+			return respondAfter(ctx, kafkaapi.DefaultRequestTimeout, kafkaapi.BrokerLogDirs{Broker: id, Err: kafkaapi.ErrBrokerUnavailable})
 		}
 		ctx, interrupt := context.WithCancel(t.Context())
 		e := New(kafka, Settings{})

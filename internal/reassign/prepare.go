@@ -39,7 +39,7 @@ func (l *loop) startFirstReads(round context.Context) (await func() firstReads) 
 	// New moves change the order of all that wait.
 	if slices.ContainsFunc(first.jobs, (*activeJob).changesBrokers) {
 		brokers, listed := l.brokersToAsk(l.tasksIn(waiting)), l.listed
-		reading.Go(func() { first.facts = readFacts(round, l.kafka, brokers, listed, readTimeout) })
+		reading.Go(func() { first.facts = l.readFacts(round, brokers, listed) })
 		l.lacksTurns = true
 	}
 

@@ -5,7 +5,6 @@ package reassign
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -19,6 +18,8 @@ import (
 type measurement struct {
 	LogDirs
 	at time.Time
+	// overdue is how late the next measurement is, because a broker is slow. Nothing is known about that time.
+	overdue time.Duration
 	// alive is nil if the cluster did not answer.
 	alive map[int32]bool
 	// down has the brokers that are down, see outages.
@@ -64,6 +65,8 @@ type meter struct {
 	// result receives the measurement in progress, nil if there is none.
 	result chan measurement
 	last   measurement
+	// began is when the newest measurement was started, and lastBegan when last was.
+	began, lastBegan time.Time
 	// returned is the progress of jobs that have returned, logged the progress in the last log
 	// line.
 	returned, logged progress
@@ -75,7 +78,7 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 	m, tasks := &l.meter, l.inProgress()
 	select {
 	case m.last = <-m.result:
-		m.result, m.last.at = nil, now
+		m.result, m.last.at, m.lastBegan = nil, now, m.began
 		var brokers []int32
 		for _, t := range tasks {
 			brokers = append(append(brokers, t.From...), t.To...)
@@ -89,10 +92,11 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 		l.logProgress(now)
 	default:
 	}
+	m.last.overdue = max(now.Sub(m.lastBegan)-m.interval, 0)
 	if now.Before(m.next) || m.result != nil || len(tasks) == 0 {
 		return
 	}
-	m.next = now.Add(m.interval)
+	m.began, m.next = now, now.Add(m.interval)
 	brokers, of := map[int32]bool{}, kafkaapi.TopicPartitions{}
 	for _, t := range tasks {
 		of[t.Topic] = append(of[t.Topic], t.Partition)
@@ -100,13 +104,11 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 			brokers[id] = true
 		}
 	}
-	result, timeout := make(chan measurement, 1), m.interval*4/5
+	result := make(chan measurement, 1)
 	m.result = result
 	go func() {
-		ctx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
 		alive := aliveOf(registeredBrokers(ctx, l.kafka))
-		result <- measurement{alive: alive, LogDirs: LogDirsOf(l.kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), of))}
+		result <- measurement{alive: alive, LogDirs: LogDirsOf(l.dirs.read(ctx, brokers, of))}
 	}()
 }
 

@@ -81,8 +81,8 @@ func (s *scripted) DescribeLogDirs(ctx context.Context, brokers []int32, _ kafka
 	s.mu.Lock()
 	s.asked++
 	s.mu.Unlock()
-	var all []kafkaapi.BrokerLogDirs
-	for _, id := range brokers {
+	all := make([]kafkaapi.BrokerLogDirs, len(brokers))
+	kafkaapi.EachBroker(brokers, func(i int, id int32) {
 		answer := kafkaapi.BrokerLogDirs{Broker: id}
 		if s.dirs != nil {
 			answer = s.dirs(ctx, id)
@@ -90,8 +90,8 @@ func (s *scripted) DescribeLogDirs(ctx context.Context, brokers []int32, _ kafka
 		if slices.ContainsFunc(answer.Dirs, kafkaapi.LogDir.ReportsSpace) {
 			s.reported.Store(id, true)
 		}
-		all = append(all, answer)
-	}
+		all[i] = answer
+	})
 	return all
 }
 

@@ -220,7 +220,7 @@ func (t *task) judgeStall(now time.Time, m measurement, s Settings) {
 		if t.blocked = down >= downTimeout; down >= s.StallTimeout {
 			t.stalled = fmt.Sprintf("%s (for %s)%s", w.downReason, down.Round(time.Second), failedSources(t, m))
 		}
-	case now.Sub(w.lastProgress) >= s.StallTimeout && !w.falling:
+	case now.Sub(w.lastProgress)-m.overdue >= s.StallTimeout && !w.falling:
 		t.stalled = fmt.Sprintf("no progress for %s: %s", now.Sub(w.lastProgress).Round(time.Second), stallReason(t, m, s))
 	}
 }

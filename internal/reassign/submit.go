@@ -59,7 +59,7 @@ func (l *loop) next(round context.Context, f facts) ([]*task, facts) {
 		judged = l.tasksIn(waiting)
 	}
 	if brokers := l.brokersToAsk(judged); !f.covers(brokers) {
-		f = readFacts(round, l.kafka, brokers, l.listed, readTimeout)
+		f = l.readFacts(round, brokers, l.listed)
 	}
 	l.noteAlive(f.alive)
 	if l.lacksTurns {
@@ -90,7 +90,7 @@ func (l *loop) candidates(s slots) (tasks []*task) {
 // round in which a slow broker has delayed the submission. The poll comes last, because it is quick.
 func (l *loop) checkAgain(round context.Context, batch []*task, f facts) ([]*task, facts) {
 	if f.isOlderThan(maxReadAge) {
-		f = readFacts(round, l.kafka, l.brokersToAsk(batch), l.listed, readTimeout)
+		f = l.readFacts(round, l.brokersToAsk(batch), l.listed)
 	}
 	l.readAgain(round, batch)
 

@@ -16,7 +16,7 @@ import (
 
 const (
 	// No client can know what has changed since its last read. pollAge is how old a poll may be at a submission,
-	// and readAge how old log directories may be: a silent broker delays the answers of the others by 5 seconds.
+	// and readAge how old log directories may be.
 	pollAge = 2 * time.Second
 	readAge = 8 * time.Second
 	// measureAge is the time in which the executor measures twice, although reads fail in between.
@@ -37,8 +37,11 @@ func (c *cluster) violate(invariant, text string) {
 	}
 }
 
-// wasSilent reports whether a broker has failed to describe its log directories within some time.
-func (b *broker) wasSilent(within time.Duration) bool { return time.Since(b.silent) < within }
+// wasSilent reports whether a broker has failed to describe its log directories within some time. The last request
+// that it has ignored fails after the request timeout.
+func (b *broker) wasSilent(within time.Duration) bool {
+	return time.Since(b.silent) < within+kafkaapi.DefaultRequestTimeout
+}
 
 // healthyOf returns the healthy replicas. known is false if the executor cannot know them.
 func (c *cluster) healthyOf(p *partition) (healthy []int32, known bool) {

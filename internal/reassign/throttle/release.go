@@ -17,10 +17,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
-// ratesTimeout is how long brokers may take to remove their rates before the entries are removed:
-// one that hangs must not hold that up.
-const ratesTimeout = 10 * time.Second
-
 // Release removes the throttle that no reassignment needs any more: the rates of a broker when its last
 // one has ended, then the entries of each partition that has ended. Kafka counts the replication of a listed replica
 // against the rate even if it is in sync, so these entries would starve the other copies.
@@ -151,12 +147,11 @@ func (t *Throttler) awaitEntriesRemoved(ctx context.Context, removed map[string]
 
 // releaseRates removes the rates of brokers unless reassignments of others need them.
 func (t *Throttler) releaseRates(ctx context.Context, ids []int32, needed, waiting []Move) (warnings []string, err error) {
-	limit := ratesTimeout
 	if deadline, ok := ctx.Deadline(); ok { // half of the time is for the entries
-		limit = min(limit, time.Until(deadline)/2)
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
 	others, err := t.neededByOthers(ctx, needed)
 	if err != nil {
 		return nil, err

@@ -235,8 +235,6 @@ const (
 // confirm waits until each broker shows the entries and its own rates. It includes the brokers whose
 // reassignments have failed since: Release removes only the rates that a broker shows.
 func (s *setting) confirm(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, setTimeout)
-	defer cancel()
 	wanted, ids := s.entries(), s.rated
 	errs := make([]error, len(ids))
 	kafkaapi.EachBroker(ids, func(i int, id int32) {
@@ -293,9 +291,12 @@ func awaitRates(ctx context.Context, kafka Kafka, id int32, wanted [sides]int64,
 	})
 }
 
-// await polls until done returns true or an error. At the end of the context, the error says why it
-// has waited.
+// await polls until done returns true or an error. After setTimeout or at the end of the context, the error says why
+// it has waited. setTimeout ends no request of done, so a slow broker has its whole request timeout.
 func await(ctx context.Context, what string, done func() (bool, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, setTimeout)
+	defer cancel()
+
 	err := poll.Until(ctx, firstPause, lastPause, done)
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("waiting for %s: %w", what, context.Cause(ctx))
