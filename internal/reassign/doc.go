@@ -25,6 +25,7 @@
 //	elect.go      the only way to elect leaders
 //	progress.go   how far the copies are
 //	stall.go      when a reassignment has stalled; stallreason.go says why
+//	starved.go    whether new records use up the throttle of a copy, and which rate would do
 //	throttle/     replication throttles, which are configs of topics and brokers
 //
 // Functions that decide take the time and the responses of brokers as arguments, and are tested

@@ -226,7 +226,11 @@ func (e *Executor) wakeUp() {
 }
 
 // StalledError reports reassignments that have stalled, with the reason for each partition.
-type StalledError struct{ Reasons map[int32]string }
+type StalledError struct {
+	Reasons map[int32]string
+	// IsStarved is true if the throttle is too low for all of them, and their brokers respond.
+	IsStarved bool
+}
 
 func (e *StalledError) Error() string { return byReason(e.Reasons) }
 

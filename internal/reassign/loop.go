@@ -221,8 +221,8 @@ func (l *loop) judge(j *activeJob, now time.Time) (ends bool, err error) {
 		return isFinal(readErr) || now.Sub(l.lastRead) > outageTimeout && l.failedReads >= outageReads, readErr
 	case j.CancelNow:
 		return true, nil
-	case len(stalled) > 0:
-		return true, &StalledError{stalled}
+	case len(stalled.Reasons) > 0:
+		return true, stalled
 	case j.Until != nil:
 		ends, err = j.Until(state)
 		return ends || err != nil, err
@@ -252,14 +252,14 @@ func (l *loop) updateTasks(j *activeJob, now time.Time) (err error) {
 }
 
 // stalled finds the stalled reassignments of a job, with their reasons.
-func (l *loop) stalled(j *activeJob, now time.Time) map[int32]string {
-	reasons := map[int32]string{}
+func (l *loop) stalled(j *activeJob, now time.Time) *StalledError {
+	found := &StalledError{Reasons: map[int32]string{}, IsStarved: true}
 	for _, t := range j.in(inFlight) {
 		if t.judgeStall(now, l.meter.last, l.settings); t.stalled != "" {
-			reasons[t.Partition] = t.stalled
+			found.Reasons[t.Partition], found.IsStarved = t.stalled, found.IsStarved && t.isStarved(l.meter.last, l.settings)
 		}
 	}
-	return reasons
+	return found
 }
 
 // updateDetached applies the last poll to the reassignments whose jobs have returned.

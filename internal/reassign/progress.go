@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 )
 
 // measurement is the state of the brokers, which the executor reads every few seconds.
@@ -24,6 +25,8 @@ type measurement struct {
 	alive map[int32]bool
 	// down has the brokers that are down, see outages.
 	down map[int32]time.Time
+	// survey is nil unless a copy is about to stall.
+	survey *survey
 }
 
 // isSilent reports whether a broker has not responded, although it is not down.
@@ -67,6 +70,8 @@ type meter struct {
 	last   measurement
 	// began is when the newest measurement was started, and lastBegan when last was.
 	began, lastBegan time.Time
+	// traffic has the write rates that the surveys show.
+	traffic overview.TrafficMeter
 	// returned is the progress of jobs that have returned, logged the progress in the last log
 	// line.
 	returned, logged progress
@@ -88,6 +93,9 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 			t.watch.measure(t, m.last)
 			t.measureSize(m.last.LogDirs)
 		}
+		if m.last.survey != nil {
+			m.judgeStarvation(m.last.survey, tasks)
+		}
 		l.noteAlive(m.last.alive)
 		l.logProgress(now)
 	default:
@@ -104,11 +112,16 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 			brokers[id] = true
 		}
 	}
+	surveys := slices.ContainsFunc(tasks, func(t *task) bool { return t.isAboutToStall(now, l.settings) })
 	result := make(chan measurement, 1)
 	m.result = result
 	go func() {
 		alive := aliveOf(registeredBrokers(ctx, l.kafka))
-		result <- measurement{alive: alive, LogDirs: LogDirsOf(l.dirs.read(ctx, brokers, of))}
+		next := measurement{alive: alive, LogDirs: LogDirsOf(l.dirs.read(ctx, brokers, of))}
+		if surveys {
+			next.survey = l.readSurvey(ctx, alive)
+		}
+		result <- next
 	}()
 }
 

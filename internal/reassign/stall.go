@@ -62,6 +62,8 @@ type stallWatch struct {
 	lastCopied time.Time
 	// atProgress is the measurement at the last progress, last the newest one.
 	atProgress, last sample
+	// starved is nil unless the last survey since the last progress has shown that the throttle is too low.
+	starved *starvation
 	// inSync are the replicas in sync at the last poll. fellOut counts how often a new replica was
 	// in sync and then was not.
 	inSync  []int32
@@ -96,7 +98,7 @@ func (w *stallWatch) poll(t *task, now time.Time) {
 }
 
 func (w *stallWatch) progress(now time.Time) {
-	w.lastProgress, w.atProgress = now, w.last
+	w.lastProgress, w.atProgress, w.starved = now, w.last, nil
 }
 
 // measure applies one measurement. It is progress if bytes were copied, and fewer are missing than in all
@@ -149,14 +151,15 @@ func (w *stallWatch) isDry(d time.Duration) bool {
 	return w.last.known && w.last.at.Sub(w.lastCopied) >= d
 }
 
-// mayCopy reports whether a reassignment that has stalled, or waits for a broker, may still load its brokers.
+// mayCopy reports whether a reassignment that has stalled, or waits for a broker, may still load its brokers. A starved
+// one does as soon as its throttle allows it.
 func (t *task) mayCopy(m measurement, s Settings) bool {
 	receives := func(id int32) bool {
 		_, down := m.down[id]
 		return !down && !slices.Contains(t.seen.InSyncReplicas, id)
 	}
 	isDry := t.watch.isDry(max(s.StallTimeout/2, downTimeout)) // a throttled copy pauses between its fetches
-	return t.seen.Leader >= 0 && slices.ContainsFunc(t.Adding(), receives) && !isDry
+	return t.seen.Leader >= 0 && slices.ContainsFunc(t.Adding(), receives) && (!isDry || t.watch.starved != nil)
 }
 
 // sampleOf adds up the sizes of the new replicas. It is unknown if the leader did not report its

@@ -15,6 +15,9 @@ func stallReason(t *task, m measurement, s Settings) string {
 	if t.IsForeign {
 		s.ThrottleBytesPerSecond = 0 // it has the throttle of its own tool
 	}
+	if t.isStarved(m, s) {
+		return t.watch.starved.reason(t, s.ThrottleBytesPerSecond)
+	}
 	if reason := diskProblem(t, m, s); reason != "" {
 		return reason
 	}

@@ -16,8 +16,9 @@
 //
 // The test of the executor gives it declared replicas:
 //
-//	apply_test.go  the applies of a seed
-//	plan_test.go   the plan of several topics for one tight broker, and its apply
+//	apply_test.go    the applies of a seed
+//	plan_test.go     the plan of several topics for one tight broker, and its apply
+//	starved_test.go  fixed clusters whose traffic uses up the throttle
 //
 // The test of the balance refreshes, plans and applies the resource through the plugin protocol:
 //

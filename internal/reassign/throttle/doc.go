@@ -8,6 +8,8 @@
 //	set.go        set the throttle of reassignments, and wait until brokers show it
 //	release.go    remove throttles that no reassignment needs any more
 //	unneeded.go   find such throttles in the whole cluster, for the status command
+//	demand.go     how much of each rate the listed replicas need for new records
+//	declared.go   lists that a configuration declares, and the entries that reassignments add to them
 //	own.go        recognise the reassignments of an apply that stored no state, by their throttle
 //	configs.go    the lists of throttled replicas, and the rates of brokers: read, decide, write
 //
