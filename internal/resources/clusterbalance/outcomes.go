@@ -57,9 +57,8 @@ func (o outcome) problems() (texts []string) {
 	if _, isGone := errors.AsType[*reassign.GoneError](o.err); isGone {
 		return nil
 	}
-	if _, isStalled := errors.AsType[*reassign.StalledError](o.err); isStalled {
-		add(reassign.StopText(o.err) + " If a broker is down or has a failed disk, repair it and bring it back. " +
-			"If it is gone for good, stop it and add it to brokers_to_empty.")
+	if stalled, isStalled := errors.AsType[*reassign.StalledError](o.err); isStalled {
+		add(reassign.StopText(o.err) + o.stallAdvice(stalled))
 	} else if o.err != nil && diagnostics.Interruption(o.err) == "" {
 		add(explain(o.err))
 	}
@@ -78,6 +77,20 @@ func (o outcome) problems() (texts []string) {
 		add(display.Capitalize((&reassign.NotCancelledError{Reasons: o.Kept}).Error()))
 	}
 	return texts
+}
+
+// stallAdvice returns the sentences that the balance adds to the reason of a stall, each after a blank.
+func (o outcome) stallAdvice(stalled *reassign.StalledError) string {
+	switch {
+	case !stalled.IsStarved:
+		return " If a broker is down or has a failed disk, repair it and bring it back. " +
+			"If it is gone for good, stop it and add it to brokers_to_empty."
+	case o.job.Creates && len(o.Throttle) > 0:
+		return fmt.Sprintf(" The balance has no state yet, and recognizes its running copies only by their rate. So also set "+
+			"leader.replication.throttled.rate and follower.replication.throttled.rate of brokers %s to the same value, with kafka-configs.sh.",
+			display.IDs(slices.Sorted(maps.Keys(o.Throttle))))
+	}
+	return ""
 }
 
 // outcomes are those of all jobs of a round.
