@@ -135,6 +135,9 @@ func (l *loop) newAdmission(f facts) *admission {
 }
 
 // admit returns the tasks that may start now. It rejects those that never may.
+//
+// It reserves no space for the tasks that it admits, because newQueues has judged them together. A broker without a queue
+// has room for all waiting tasks at once. On a broker with a queue, hasRoom admits only the first.
 func (a *admission) admit(tasks []*task, now time.Time) (admitted []*task) {
 	for _, t := range tasks {
 		if !a.ready(t, now) {
@@ -218,22 +221,20 @@ func (a *admission) obstacle(t *task) error {
 
 // missingFact returns an error if the gate cannot judge a copy to a broker that is known to report its free space.
 func (a *admission) missingFact(t *task, broker int32) error {
-	_, isRead := a.facts.disks[broker]
-
-	switch found := a.gate.shortage(broker, t.ceiling, max(t.size, 0)); {
+	switch space, found := a.gate.judge(broker, t.ceiling, max(t.size, 0)); {
 	case a.facts.lapsed[broker]:
 		return &ObstacleError{
 			Check:   CheckDiskSpace,
 			problem: fmt.Sprintf("broker %d has stopped reporting its free disk space, so the copy may not fit", broker),
 			remedy:  "Start the broker or check its connection",
 		}
-	case isRead && t.seen.Leader >= 0 && a.facts.sizeOf(t) < 0:
+	case space != spaceUnknown && t.seen.Leader >= 0 && a.facts.sizeOf(t) < 0:
 		return &ObstacleError{
 			Check:   CheckDiskSpace,
 			problem: fmt.Sprintf("no broker reports its size, so it may not fit on broker %d", broker),
 			remedy:  fmt.Sprintf("Check broker %d", t.seen.Leader),
 		}
-	case found != nil && found.unsized != nil:
+	case space == spaceLacks && found.unsized != nil:
 		return noRoom(found, t.ceiling)
 	}
 	return nil

@@ -145,6 +145,10 @@ func (g *gate) end(t Transfer) {
 // settle notes that the reserved replicas of a broker are created before any further one. If they
 // leave no tie between directories open, no later replica can take their place. A volume then gets the
 // largest of each round of Kafka's choices, and not the largest of all.
+//
+// For example, two empty disks get 90 and 80 GB, and later 20 and 10 GB. If all four started together, one disk could get
+// 90 + 80. After settle it has one of the first two, and so needs room for 90 + 20. After only the first replica, settle does
+// nothing, because either disk may have it.
 func (g *gate) settle(broker int32) {
 	c := g.claim(broker)
 	if len(c.unplaced) == 0 || c.isClosed || slices.Max(c.leaving) > 0 {
@@ -186,6 +190,9 @@ func (c *claim) inAnyOrder(volume int, sizes []int64) int64 {
 
 // bySize is inAnyOrder for replicas that start in the order of their sizes. The large ones are then spread over Kafka's
 // rounds. The result also holds for each part of the replicas, so a further one never lowers it.
+//
+// For example, two empty disks get 10, 20, 30, 40, 50 and 60 GB. In any order, one can get 60 + 50 + 40. By size, it gets one
+// of each pair of neighbors. One more small replica would shift the pairs, so 60 and 50 can meet, and the result is 60 + 50 + 30.
 func (c *claim) bySize(volume int, sizes []int64) (bytes int64) {
 	own, others := c.open(volume)
 	most, perRound := c.mostReplicas(volume, len(sizes)), len(own)+len(others)
@@ -234,8 +241,30 @@ func (c *claim) mostReplicas(volume, replicas int) []int {
 	return most
 }
 
+// verdict is the answer of the gate about copies to a broker.
+type verdict int
+
+const (
+	// spaceUnknown: the reading does not have the free space of the broker.
+	spaceUnknown verdict = iota
+	spaceSuffices
+	spaceLacks
+)
+
+// judge returns whether more replicas of these sizes stay below a ceiling, and with spaceLacks the reason.
+func (g *gate) judge(broker int32, ceiling Ceiling, more ...int64) (verdict, *Shortage) {
+	if _, isRead := g.dirs.disks[broker]; !isRead {
+		return spaceUnknown, nil
+	}
+	if found := g.shortage(broker, ceiling, more...); found != nil {
+		return spaceLacks, found
+	}
+	return spaceSuffices, nil
+}
+
 // shortage returns the volume of a broker that more replicas of these sizes may take above a ceiling,
-// together with the reserved ones. It returns nil if they fit or the free space is not known.
+// together with the reserved ones. It is for replays, which look for a reason to fail. Nil does not show that the
+// replicas fit, because the free space may be unknown, so the executor asks judge.
 func (g *gate) shortage(broker int32, ceiling Ceiling, more ...int64) *Shortage {
 	return g.shortageIn((*claim).inAnyOrder, broker, ceiling, more)
 }

@@ -148,3 +148,38 @@ func TestWhichEqualDirectoriesMayBeSeparateDisks(t *testing.T) {
 		}
 	}
 }
+
+func twoEmptyDisks() *gate {
+	dirs := []kafkaapi.LogDir{{Path: "/a", TotalBytes: 1000, UsableBytes: 1000}, {Path: "/b", TotalBytes: 2000, UsableBytes: 2000}}
+	return newGate(LogDirsOf([]kafkaapi.BrokerLogDirs{{Broker: 1, Dirs: dirs}}), nil)
+}
+
+func TestUnknownSpaceIsAVerdictOfItsOwn(t *testing.T) {
+	for want, c := range map[verdict]struct {
+		broker int32
+		size   int64
+	}{spaceSuffices: {1, 1000}, spaceLacks: {1, 1001}, spaceUnknown: {2, 1}} {
+		if got, reason := twoEmptyDisks().judge(c.broker, UpToFull, c.size); got != want || (reason != nil) != (want == spaceLacks) {
+			t.Errorf("%+v: %d, %v", c, got, reason)
+		}
+	}
+}
+
+// These are the examples in the comments of bySize and settle.
+func TestOrderOfCopiesLowersTheNeed(t *testing.T) {
+	g, sizes := twoEmptyDisks(), []int64{10, 20, 30, 40, 50, 60}
+	c := g.claim(1)
+	if unordered, ordered := c.inAnyOrder(0, sizes), c.bySize(0, sizes); unordered != 60+50+40 || ordered != 60+50+30 {
+		t.Errorf("%d in any order, %d by size", unordered, ordered)
+	}
+
+	g.reserve(replicaOn(1), 90)
+	if g.settle(1); c.placed[0] != 0 {
+		t.Errorf("%d are placed after one replica", c.placed[0])
+	}
+	g.reserve(replicaOn(1), 80)
+	g.settle(1)
+	if needed := c.placed[0] + c.inAnyOrder(0, []int64{10, 20}); needed != 90+20 {
+		t.Errorf("%d are needed", needed)
+	}
+}

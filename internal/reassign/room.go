@@ -99,9 +99,10 @@ func newQueues(g *gate, waitingTasks []*task) queues {
 	}
 
 	for id, tasks := range q {
-		if g.shortage(id, UpToLimit, sizes[id]...) == nil {
+		switch space, _ := g.judge(id, UpToLimit, sizes[id]...); space {
+		case spaceSuffices, spaceUnknown: // without a reading, no order is better than another
 			delete(q, id)
-		} else {
+		case spaceLacks:
 			slices.SortStableFunc(tasks, func(a, b *task) int { return a.turn - b.turn })
 		}
 	}
@@ -121,13 +122,15 @@ func (a *admission) hasRoom(t *task, now time.Time) (bool, error) {
 		}
 
 		size := max(t.size, 0)
-		switch tooLarge := a.gate.shortage(id, t.ceiling, size); {
-		case a.gate.shortage(id, UpToLimit, size) == nil:
-		case a.sendsBefore(id, t), now.Sub(a.lastDeparture[id]) < a.patience(tooLarge == nil):
+		belowLimit, _ := a.gate.judge(id, UpToLimit, size)
+		switch space, tooLarge := a.gate.judge(id, t.ceiling, size); {
+		case space == spaceUnknown: // ready has decided that it may start unchecked, and warnOfDisks says so
+		case belowLimit == spaceSuffices:
+		case a.sendsBefore(id, t), now.Sub(a.lastDeparture[id]) < a.patience(space == spaceSuffices):
 			return false, nil
-		case tooLarge != nil && a.isBusy(id):
+		case space == spaceLacks && a.isBusy(id):
 			return false, nil // the directories of its new replicas are only certain when these copies have ended
-		case tooLarge != nil:
+		case space == spaceLacks:
 			reason = noRoom(tooLarge, t.ceiling)
 		}
 	}
@@ -206,7 +209,8 @@ func (l *loop) warnOfDisks(starting []*task, f facts) {
 // warningFor returns the warning about a copy to a broker, or nil.
 func (g *gate) warningFor(broker int32, t Transfer) *DiskWarning {
 	notChecked := fmt.Sprintf("Disk space of broker %d was not checked", broker)
-	if _, isRead := g.dirs.disks[broker]; !isRead {
+	space, over := g.judge(broker, UpToLimit, max(t.Size, 0))
+	if space == spaceUnknown {
 		return &DiskWarning{
 			Summary: notChecked,
 			Detail: fmt.Sprintf("Broker %d has not reported its free disk space, so the provider has started copies to it without "+
@@ -220,7 +224,7 @@ func (g *gate) warningFor(broker int32, t Transfer) *DiskWarning {
 				"broker %d without knowing that it fits. Watch the disks of this broker.", t.Partition, t.Topic, broker),
 		}
 	}
-	if over := g.shortage(broker, UpToLimit, t.Size); over != nil {
+	if space == spaceLacks {
 		return &DiskWarning{Summary: over.OverfillSummary(), Detail: over.OverfillText() + " Free disk space there."}
 	}
 	return nil

@@ -228,3 +228,23 @@ func TestCopyWaitsForTheSpaceOfACancelledOne(t *testing.T) {
 		expectStart(t, "the next copy", kafka, time.Since(start), time.Minute, DefaultStallTimeout)
 	})
 }
+
+// Broker 3 is to get two partitions of 100 bytes. Each fits by itself.
+func TestCopiesStartTogetherOnlyIfAllFit(t *testing.T) {
+	for free, want := range map[int64]int{300: 2, 299: 1, 150: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: assignmentsOf(rest(1, 2), rest(1, 2))})}
+			kafka.dirs = func(_ context.Context, id int32) kafkaapi.BrokerLogDirs {
+				if id == 3 {
+					return onVolume(id, free, nil)
+				}
+				return onVolume(id, 500, map[string]map[int32]int64{"orders": {0: 100, 1: 100}})
+			}
+
+			_, _ = New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: twice()}) // nothing arrives
+			if len(kafka.submitted) == 0 || len(kafka.submitted[0]["orders"]) != want {
+				t.Errorf("With %d bytes left: %v", free, kafka.submitted)
+			}
+		})
+	}
+}
