@@ -3,10 +3,12 @@
 package throttle_test
 
 import (
+	"context"
 	"maps"
 	"strings"
 	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
@@ -104,5 +106,45 @@ func TestReassignmentsOfAKilledApplyGetTheConfiguredRate(t *testing.T) {
 	b.clean([]string{topic}, 1, 2)
 	if got := strings.Count(strings.Join(warnings, "\n"), "Broker"); got != 2 {
 		t.Errorf("%d warnings: %q", got, warnings)
+	}
+}
+
+// dying is a client whose process is killed after some writes.
+type dying struct {
+	*kafkaapi.Client
+	writes int
+}
+
+func (d *dying) AlterConfigs(ctx context.Context, all []kafkaapi.Alteration, validateOnly bool) (results []kafkaapi.AlterResult) {
+	if d.writes -= len(all); d.writes >= 0 {
+		return d.Client.AlterConfigs(ctx, all, validateOnly)
+	}
+	for _, a := range all {
+		results = append(results, kafkaapi.AlterResult{Entity: a.Entity, Err: context.Canceled})
+	}
+	return results
+}
+
+// Partition 0 has arrived on broker 2, partition 1 goes on, and partition 2 waits to go to broker 2. Another tool moves
+// partition 3. The next apply has nothing to move.
+func TestApplyThatIsKilledWhileItShortensTheListsLeavesNothing(t *testing.T) {
+	b := newBench(t)
+	topic, one := b.topic([]int32{1}, []int32{1}, []int32{1}, []int32{1}), []int32{1}
+	moves := []throttle.Move{move(topic, 0, one, []int32{2}), move(topic, 1, one, []int32{3}), move(topic, 2, one, []int32{2})}
+	ofOthers := map[string]string{leaderList: "3:1", followerList: "3:4"}
+	b.set(topic, ofOthers)
+
+	for writes, followers := range []string{"3:4,0:2,1:3", "3:4,0:2,1:3", "3:4,1:3"} {
+		client := &dying{Client: b.client(), writes: 100}
+		killed := throttle.New(client, 10*mega)
+		b.quiet(b.covered(killed.Set(t.Context(), moves[:2])))
+		client.writes = writes
+		killed.Release(t.Context(), moves[1:2], moves[2])
+		b.shows(topic, map[string]string{followerList: followers})
+
+		next, warnings := b.next(10*mega, topic, nil, func(p int32) bool { return p == 3 })
+		b.quiet(append(warnings, next.Release(t.Context(), nil)...))
+		b.clean(nil, 1, 2, 3)
+		b.shows(topic, ofOthers)
 	}
 }

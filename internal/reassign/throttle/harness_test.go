@@ -105,7 +105,12 @@ func (b bench) set(topic string, configs map[string]string) {
 	answers, err := b.admin.AlterTopicConfigs(b.t.Context(), changes(configs), topic)
 	b.must(err)
 	b.must(answers[0].Err)
-	// Every broker must know the new configs, because any of them may get the next request.
+	b.shows(topic, configs)
+}
+
+// shows waits until every broker knows the configs, because any of them may get the next request.
+func (b bench) shows(topic string, configs map[string]string) {
+	b.t.Helper()
 	b.cluster.EachBroker(b.t, "the configs of "+topic, func(ctx context.Context, broker *kgo.Broker) error {
 		request := kmsg.NewPtrDescribeConfigsRequest()
 		resource := kmsg.NewDescribeConfigsRequestResource()

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -216,7 +217,7 @@ func (b bench) activeController() int32 {
 }
 
 // Producers write faster than the throttle lets a new replica copy. The error says so and has both
-// numbers.
+// numbers. With the rate that it advises, the copy ends.
 func TestErrorExplainsAThrottleBelowTheProduceRate(t *testing.T) {
 	testbed.Slow(t, "it waits until a reassignment stalls")
 	b := newBench(t)
@@ -227,6 +228,12 @@ func TestErrorExplainsAThrottleBelowTheProduceRate(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	produced := make(chan error, 1)
 	go func() { produced <- b.produceSlowly(ctx, topic) }()
+	defer func() {
+		stop()
+		if err := <-produced; err != nil {
+			t.Error(err)
+		}
+	}()
 	r := b.imported(topic)
 	config := explicit(topic, lists{{1, 3}}).With("on_interruption", "cancel")
 	p := b.tf.Plan(r, config)
@@ -235,13 +242,19 @@ func TestErrorExplainsAThrottleBelowTheProduceRate(t *testing.T) {
 		t.Fatalf("The plan is a %s", p.Action)
 	}
 	e := b.tf.ApplyPlan(p).One(t)
-	stop()
-	if err := <-produced; err != nil {
-		t.Error(err)
-	}
 	mentions(t, e, topic, "has stalled", "per second are copied, but producers write", "The throttle is 68 KiB per second", "Raise throttle_bytes_per_second", "were cancelled")
 	t.Log(e.Detail)
 	b.at(topic, lists{{1, 2}})
+	b.untouched()
+
+	rate := 0
+	_, advice, _ := strings.Cut(e.Detail, "Raise throttle_bytes_per_second to ")
+	if _, err := fmt.Sscan(advice, &rate); err != nil {
+		t.Fatalf("No rate is advised: %v", err)
+	}
+	b.reassignment(values{"stall_timeout": "2m", "throttle_bytes_per_second": rate})
+	b.tf.Apply(r, config)
+	b.has(topic, lists{{1, 3}})
 	b.untouched()
 }
 
