@@ -85,6 +85,8 @@ type Job struct {
 	// Throttle has the rates that the last apply of the topic noted. The executor removes them, and
 	// all other throttles that earlier applies left on the topic.
 	Throttle throttle.Rates
+	// Declared has the lists of throttled replicas that hold when the throttle is removed.
+	Declared throttle.Declared
 	// Creates is true for a resource without state. If an earlier create was interrupted, it could note
 	// no rates, so the executor takes the throttle on the topic for that of the resource.
 	Creates bool

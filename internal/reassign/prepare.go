@@ -65,11 +65,12 @@ func (l *loop) prepare(round context.Context, first firstReads) {
 
 		j.prepared = true
 		earlier = append(earlier, throttle.Earlier{
-			Topic:   j.Topic,
-			Noted:   j.Throttle,
-			Resumes: (j.Creates || len(j.Moves) > 0) && !j.OnlyKnownRates,
-			Moves:   movesOf(j.tasks),
-			Moving:  func(p int32) bool { _, moves := j.seen.Moving[p]; return moves },
+			Topic:    j.Topic,
+			Noted:    j.Throttle,
+			Declared: j.Declared,
+			Resumes:  (j.Creates || len(j.Moves) > 0) && !j.OnlyKnownRates,
+			Moves:    movesOf(j.tasks),
+			Moving:   func(p int32) bool { _, moves := j.seen.Moving[p]; return moves },
 		})
 	}
 	if len(earlier) == 0 {

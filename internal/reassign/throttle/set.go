@@ -147,6 +147,9 @@ func (s *setting) setEntries(ctx context.Context) {
 		}
 		on := s.topic(name)
 		on.addOwned(on.current(s.found[name].lists).missing(add))
+		for _, id := range add.brokers() {
+			on.brokers[id] = true // it gets rates even if a "*" covers its entries
+		}
 		alterations = append(alterations, on.change(name, s.found[name].lists, add, lists{}))
 	}
 	for _, result := range s.kafka.AlterConfigs(ctx, alterations, false) {

@@ -69,7 +69,8 @@ type topic struct {
 	brokers map[int32]bool
 	idle    bool
 	// noted: an earlier apply noted its own rates, so other rates belong to others.
-	noted bool
+	noted    bool
+	declared Declared
 }
 
 // broker is the account of a broker.
@@ -116,9 +117,9 @@ func (t *Throttler) broker(id int32) *broker {
 	return b
 }
 
-// addOwned adds entries to those that are removed at the end.
+// addOwned adds entries to those that are removed at the end, except the declared ones.
 func (on *topic) addOwned(entries lists) {
-	on.owned, on.stale, on.idle = on.owned.with(entries), on.stale.without(entries), false
+	on.owned, on.stale, on.idle = on.owned.with(entries).without(on.declared.lists()), on.stale.without(entries), false
 	for _, id := range entries.brokers() {
 		on.brokers[id] = true
 	}
@@ -150,6 +151,10 @@ func (on *topic) change(name string, found, add, remove lists) kafkaapi.Alterati
 			a.Delete = append(a.Delete, key)
 		default:
 			a.Set[key] = text
+		}
+
+		if _, isDeclared := on.declared[key]; isDeclared && slices.Contains(a.Delete, key) {
+			a.Set[key], a.Delete = "", slices.DeleteFunc(a.Delete, func(other string) bool { return other == key })
 		}
 	}
 	return a
@@ -222,7 +227,8 @@ type Earlier struct {
 	// create. Then the brokers in the entries that it left have its rates, whatever their value.
 	Resumes bool
 	// Moves are the reassignments of the job.
-	Moves []Move
+	Moves    []Move
+	Declared Declared
 }
 
 // Throttled has the throttled replicas of topics, as TakeOver needs them.
@@ -250,7 +256,10 @@ func (t *Throttler) TakeOver(ctx context.Context, throttled Throttled, all []Ear
 			warnings = append(warnings, fmt.Sprintf("The provider cannot read whether topic %q still has throttled replicas: %v. To remove them yourself: %s",
 				e.Topic, err, removeConfigs("topics", e.Topic, listKeys[:])))
 		}
-		left := on.current(found[e.Topic].lists).leftBehind(e.Moving)
+		if e.Declared != nil {
+			on.declared = e.Declared
+		}
+		left := on.current(found[e.Topic].lists).leftBehind(e.Moving).without(on.declared.lists())
 		on.addOwned(left)
 		on.noted = e.Noted != nil
 		for _, id := range left.brokers() {

@@ -341,6 +341,7 @@ func (a *applying) reassign(ctx context.Context) ([]int32, error) {
 // of the topic, and the reassignments that Kafka accepted after it.
 func (a *applying) execute(ctx context.Context, job reassign.Job) (reassign.Outcome, error) {
 	job.Topic, job.TopicID, job.Throttle = a.Topic, a.now.ID, a.Private.Throttle
+	job.Declared = a.Private.Declared
 	outcome, err := a.run.Executor.Run(ctx, job)
 	a.diags.Append(throttleWarnings(a.Topic, outcome.Warnings)...)
 	a.diags.Append(runstate.DiskWarnings(outcome)...)

@@ -121,8 +121,10 @@ type Private struct {
 	// Throttle has the rates that an apply set and did not remove, because running reassignments need
 	// them.
 	Throttle throttle.Rates `json:"throttle,omitzero"`
-	// Unthrottle: the topic has throttled replicas that no reassignment needs.
+	// Unthrottle: the topic has throttled replicas, or noted rates, that no reassignment needs.
 	Unthrottle bool `json:"unthrottle,omitempty"`
+	// Declared is not stored. A resource that also manages the configs sets it before a refresh or an apply.
+	Declared throttle.Declared `json:"-"`
 }
 
 // setBrokers stores the registered brokers.
@@ -220,9 +222,12 @@ func refreshed(s snapshot, known placement.Assignment, state Fields, private Pri
 	}
 	private.setBrokers(s.brokers)
 	private.TopicID, private.Former, private.Unhealthy = s.ID, s.formerOf(known, private.Former), s.unhealthyOnLiveBrokers()
+	// No entry leads to the rates if a declared list covered the reassignment, or has been written since.
+	hasLeftRates := (private.Reassigning || private.Unthrottle) && len(s.Moving) == 0 && len(private.Throttle) > 0
 	private.Reassigning = len(s.Moving) > len(others)
 	// A tool that still moves partitions of the topic removes the entries of the completed ones at its end.
-	private.Unthrottle = len(others) == 0 && !s.isUnlisted(s.MovesErr) && throttle.LeftOn(s.Throttled, s.isMoving)
+	private.Unthrottle = len(others) == 0 && !s.isUnlisted(s.MovesErr) &&
+		(hasLeftRates || throttle.LeftOn(private.Declared.Added(s.Throttled), s.isMoving))
 	private.Elect = slices.DeleteFunc(s.withoutPreferredLeader(private.Elect), func(p int32) bool { return slices.Contains(others, p) })
 	if private.GrewFrom == 0 {
 		private.GrewFrom = state.Partitions.ValueInt32()
