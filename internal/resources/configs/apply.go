@@ -128,6 +128,10 @@ func (p *Part) Destroy(ctx context.Context, r Request) diag.Diagnostics {
 func (o *operation) write(ctx context.Context, change configset.Change) error {
 	o.resets = change.Delete
 	confirm := o.Rules.BeforeWrite(ctx, o.planned(change))
+	change, err := o.keepThrottle(ctx, change)
+	if err != nil {
+		return err
+	}
 	if err := o.Run.Kafka.AlterConfigs(ctx, o.alteration(change), false)[0].Err; err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@
 //	apply.go          writes the change
 //	wait.go           waits until all live brokers report it
 //	ignorechanges.go  keeps an apply to its plan if the configuration has ignore_changes
+//	throttles.go      declared lists of throttled replicas, to which reassignments add entries
 //	platforms.go      configs that a platform adds, drops or reports as its default
 //	state.go          reads the configs into state, and has the private state
 //	resource.go       Resource: a resource that has configs and nothing else

@@ -37,6 +37,8 @@ type Request struct {
 	Creates bool
 	// NewTopic: the resource has just created the topic with the declared configs. Any others are from the platform.
 	NewTopic bool
+	// RemovesThrottle: in a refresh, the resource shows the entries that a reassignment has added as reassignment_pending.
+	RemovesThrottle bool
 	// Config has the values of the configuration, the only ones with those of write-only attributes.
 	Config Values
 	// Plan has the planned values, in an apply.

@@ -46,6 +46,7 @@ func (p *Part) Refresh(ctx context.Context, r Request) (*Values, diag.Diagnostic
 	needsConfigs := r.Entity.Type == kafkaapi.EntityClientMetrics || r.Entity.Type == kafkaapi.EntityGroup && remembered.Imported
 	if err == nil && (len(own) > 0 || !needsConfigs) {
 		prior.DeclaredKeys = remembered.Declared
+		warnings.Append(p.hideThrottle(ctx, r, own)...)
 		next := configset.Refresh(prior, own, unmanaged)
 		r.State.Config, r.State.Sensitive, r.State.SensitiveKeys = mapValue(next.Config), mapValue(next.Sensitive), setValue(next.SensitiveKeys)
 		refreshed := private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}

@@ -95,6 +95,7 @@ func (o *operation) awaitShown(ctx context.Context, broker int32, change configs
 				asDefault = shownAsDefault(o.Entity, found.Configs, change.Set)
 			}
 			own, _ := ownConfigs(o.Entity, found.Configs, asDefault...)
+			addEmptyLists(own, change.Set)
 			wrong = configset.Verify(change, own, hiddenKeys(o.Config, o.State))
 			return len(wrong) == 0 || waited >= showTime, nil
 		case isMissing(found.Err) && missing < patience:

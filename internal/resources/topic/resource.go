@@ -180,6 +180,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	config.Name = plan.Name // another one has no effect with ignore_changes
 	change := plan.change(config)
 	private, diags := assignment.ReadPrivate(ctx, req.Private)
+	private.Declared, _ = plan.Declared()
 	change.State, change.Private = &state.replicaFields, private
 	resp.Diagnostics.Append(diags...)
 	limited, cancel := shared.WithTimeout(ctx, plan.Timeouts.Update, shared.CopyTimeout, &resp.Diagnostics)
@@ -210,11 +211,14 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	}
 
 	name := state.Name.ValueString()
+	private.Declared, _ = state.Declared()
 	result, exists, diags := r.replicas.Refresh(ctx, name, state.replicaFields, private)
 	resp.Diagnostics.Append(diags...)
 	var values *configs.Values
 	if exists && !diags.HasError() {
-		values, diags = r.configs.Refresh(ctx, configsOf(state, model{}, state, req.Private, resp.Private))
+		request := configsOf(state, model{}, state, req.Private, resp.Private)
+		request.RemovesThrottle = result.Private.Reassigning || result.Private.Unthrottle
+		values, diags = r.configs.Refresh(ctx, request)
 		resp.Diagnostics.Append(diags...)
 	}
 
