@@ -19,7 +19,7 @@ import (
 type measurement struct {
 	LogDirs
 	at time.Time
-	// overdue is how late the next measurement is, because a broker is slow. Nothing is known about that time.
+	// overdue is the time that the measurement does not cover, because a broker is slow or silent.
 	overdue time.Duration
 	// alive is nil if the cluster did not answer.
 	alive map[int32]bool
@@ -100,7 +100,11 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 		l.logProgress(now)
 	default:
 	}
-	m.last.overdue = max(now.Sub(m.lastBegan)-m.interval, 0)
+	validFor := m.interval
+	if len(m.last.silent) > 0 {
+		validFor = 0 // a broker that has crashed is silent first, and only a later measurement shows that it is down
+	}
+	m.last.overdue = max(now.Sub(m.lastBegan)-validFor, 0)
 	if now.Before(m.next) || m.result != nil || len(tasks) == 0 {
 		return
 	}
