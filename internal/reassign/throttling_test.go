@@ -369,3 +369,30 @@ func TestUnknownRateIsRemovedOnlyByAJobThatMayResume(t *testing.T) {
 		})
 	}
 }
+
+// Three topics move one after the other, and each move ends at once.
+func TestRatesStayFromOneTopicToTheNext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &scripted{}
+		kafka.at = func(topic string, _ int) kafkaapi.TopicState {
+			state := rest(1, 2)
+			if slices.ContainsFunc(kafka.submitted, func(sent map[string]map[int32][]int32) bool { return sent[topic] != nil }) {
+				state = rest(1, 3)
+			}
+			state.Name = topic
+			return state
+		}
+
+		e := New(kafka, throttled(1))
+		for _, job := range e.Start(t.Context(), Job{Topic: "a", Moves: swap()}, Job{Topic: "b", Moves: swap()}, Job{Topic: "c", Moves: swap()}) {
+			if o, err := job.Wait(); err != nil || len(o.Done) != 1 || o.Throttle != nil {
+				t.Errorf("%v, %+v", err, o)
+			}
+		}
+		if n := kafka.writes[kafkaapi.BrokerEntity(3)]; n != 2 {
+			t.Errorf("%d writes to broker 3, want one to set and one to remove its rates", n)
+		}
+		isClean(t, kafka)
+		idle(t, e)
+	})
+}
