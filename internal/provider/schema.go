@@ -283,7 +283,9 @@ func reassignmentAttribute() schema.SingleNestedAttribute {
 				Optional:   true,
 				Validators: []validator.Int64{int64validator.AtLeast(1)},
 				MarkdownDescription: "Maximum rate at which each broker receives, and sends, the replicas that move. For example, `52428800` is " +
-					"50 MiB/s. Choose a higher rate than producers write to these partitions, or the copies never catch up. " +
+					"50 MiB/s. Kafka also counts the followers that are in sync, so the rate must exceed the write rate of a broker's " +
+					"moving partitions times their followers, including the new ones. To move one of three replicas of five partitions " +
+					"that get 2 MB/s each, a leader needs more than 5 × 2 × 3 = 30 MB/s. " +
 					"A broker on which another tool has set a rate keeps that rate. " +
 					"Default: no throttle. Environment variable: `KAFKA_REASSIGNMENT_THROTTLE_BYTES_PER_SECOND`.",
 			},
@@ -293,7 +295,8 @@ func reassignmentAttribute() schema.SingleNestedAttribute {
 				MarkdownDescription: "Maximum number of replicas that are copied to, copied from or removed from one broker at the same time, " +
 					"over all topics. Topics with `wait_for_completion = false` ignore this limit. " +
 					"A partition that needs more moves than this starts when its brokers are idle. " +
-					"A stalled reassignment counts as long as it copies data. Reassignments of other tools do not count. " +
+					"A stalled reassignment counts as long as it copies data or starves under the throttle. " +
+					"Reassignments of other tools do not count. " +
 					"Default: `5`. Environment variable: `KAFKA_REASSIGNMENT_MAX_MOVES_PER_BROKER`.",
 			},
 			attrStallTimeout: schema.StringAttribute{
