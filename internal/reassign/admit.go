@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -35,17 +34,15 @@ type facts struct {
 
 // readFacts asks which brokers are alive, and some of them for their log directories, at the same time.
 // It asks for all replicas, because their number decides which directory gets a new one.
-func readFacts(ctx context.Context, kafka Kafka, brokers map[int32]bool, listed Listed, timeout time.Duration) facts {
+func (l *loop) readFacts(ctx context.Context, brokers map[int32]bool, listed Listed) facts {
 	if len(brokers) == 0 {
 		return facts{}
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
 
 	var registered []kafkaapi.Broker
 	var listing sync.WaitGroup
-	listing.Go(func() { registered = registeredBrokers(ctx, kafka) })
-	responses := kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), kafkaapi.EveryReplica())
+	listing.Go(func() { registered = registeredBrokers(ctx, l.kafka) })
+	responses := l.dirs.read(ctx, brokers, kafkaapi.EveryReplica())
 	listing.Wait()
 
 	f := facts{
@@ -59,7 +56,7 @@ func readFacts(ctx context.Context, kafka Kafka, brokers map[int32]bool, listed 
 	}
 	for id := range brokers {
 		_, isRead := f.disks[id]
-		f.lapsed[id] = !isRead && kafka.HasReportedSpace(id)
+		f.lapsed[id] = !isRead && l.kafka.HasReportedSpace(id)
 	}
 	return f
 }
@@ -138,6 +135,9 @@ func (l *loop) newAdmission(f facts) *admission {
 }
 
 // admit returns the tasks that may start now. It rejects those that never may.
+//
+// It reserves no space for the tasks that it admits, because newQueues has judged them together. A broker without a queue
+// has room for all waiting tasks at once. On a broker with a queue, hasRoom admits only the first.
 func (a *admission) admit(tasks []*task, now time.Time) (admitted []*task) {
 	for _, t := range tasks {
 		if !a.ready(t, now) {
@@ -221,22 +221,20 @@ func (a *admission) obstacle(t *task) error {
 
 // missingFact returns an error if the gate cannot judge a copy to a broker that is known to report its free space.
 func (a *admission) missingFact(t *task, broker int32) error {
-	_, isRead := a.facts.disks[broker]
-
-	switch found := a.gate.shortage(broker, t.ceiling, max(t.size, 0)); {
+	switch space, found := a.gate.judge(broker, t.ceiling, max(t.size, 0)); {
 	case a.facts.lapsed[broker]:
 		return &ObstacleError{
 			Check:   CheckDiskSpace,
 			problem: fmt.Sprintf("broker %d has stopped reporting its free disk space, so the copy may not fit", broker),
 			remedy:  "Start the broker or check its connection",
 		}
-	case isRead && t.seen.Leader >= 0 && a.facts.sizeOf(t) < 0:
+	case space != spaceUnknown && t.seen.Leader >= 0 && a.facts.sizeOf(t) < 0:
 		return &ObstacleError{
 			Check:   CheckDiskSpace,
 			problem: fmt.Sprintf("no broker reports its size, so it may not fit on broker %d", broker),
 			remedy:  fmt.Sprintf("Check broker %d", t.seen.Leader),
 		}
-	case found != nil && found.unsized != nil:
+	case space == spaceLacks && found.unsized != nil:
 		return noRoom(found, t.ceiling)
 	}
 	return nil

@@ -9,6 +9,7 @@
 //	prepare.go    the first reads for a new job, and the throttles that it takes over
 //	task.go       the reassignment of one partition, and when it is done
 //	submit.go     the steps of a submission: select, check, throttle, submit
+//	release.go    when throttles are removed, and the jobs that wait for that
 //	schedule.go   which reassignments may start now, by the limit of each broker
 //	admit.go      the last check before a submission: health and live brokers; obstacle.go has its error
 //	gate.go       whether copies fit into the directories that Kafka will choose; shortage.go says why not
@@ -19,10 +20,12 @@
 //	together.go   whether the moves of all resources of a plan fit
 //	health.go     whether a move costs a good copy or cannot complete, for the plan and the executor
 //	logdirs.go    the log directories of brokers, and the sizes of replicas
+//	silent.go     reads them, without waiting for a silent broker in every round
 //	cancel.go     the only way to cancel a reassignment, without losing data
 //	elect.go      the only way to elect leaders
 //	progress.go   how far the copies are
 //	stall.go      when a reassignment has stalled; stallreason.go says why
+//	starved.go    whether new records use up the throttle of a copy, and which rate would do
 //	throttle/     replication throttles, which are configs of topics and brokers
 //
 // Functions that decide take the time and the responses of brokers as arguments, and are tested

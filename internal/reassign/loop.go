@@ -20,8 +20,6 @@ const (
 	// firstPoll and lastPoll are the shortest and the longest pause between two polls.
 	firstPoll = 50 * time.Millisecond
 	lastPoll  = 1500 * time.Millisecond
-	// readTimeout limits requests to single brokers: one that hangs must not hold up the others.
-	readTimeout = 5 * time.Second
 	// After an interrupt, requests in progress may continue for grace: if a write were cut off, its
 	// effect would be unknown. Then the clean-up has cancelTimeout and releaseTimeout.
 	grace          = 5 * time.Second
@@ -48,12 +46,15 @@ type loop struct {
 	lastRead    time.Time
 	failedReads int
 	meter       meter
+	dirs        *dirReader
 	// listed are all reassignments of the cluster, as of the last poll that has shown them.
 	listed Listed
 	// lacksTurns: the order of the waiting tasks is not final.
 	lacksTurns bool
-	// releasable: something has ended since unneeded throttles were last removed.
-	releasable bool
+	// releaseBy is when unneeded throttles must be removed. It is zero if nothing has ended since the last time.
+	releaseBy time.Time
+	// returning are the jobs that have ended, and return when their throttle is removed.
+	returning []*activeJob
 	// warnings are for the next job that returns.
 	warnings []string
 }
@@ -62,7 +63,7 @@ func newLoop(e *Executor) *loop {
 	now, interval := time.Now(), min(measureInterval, e.settings.StallTimeout/3)
 	return &loop{
 		Executor: e, notBefore: now.Add(gatherTime),
-		meter: meter{interval: interval, next: now.Add(interval), loggedAt: now},
+		meter: meter{interval: interval, next: now.Add(interval), lastBegan: now, loggedAt: now},
 	}
 }
 
@@ -70,6 +71,7 @@ func newLoop(e *Executor) *loop {
 func (l *loop) run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	l.dirs = newDirReader(ctx, l.kafka)
 	for l.acceptJobs() {
 		round, end := l.roundContext(ctx)
 		l.runRound(ctx, round)
@@ -145,7 +147,9 @@ func (l *loop) runRound(ctx, round context.Context) {
 		f = facts{} // replicas have left their directories
 	}
 	l.submit(round, f, now)
-	l.release(round)
+	if l.isReleaseDue() {
+		l.release(round)
+	}
 }
 
 // read polls the topics of all jobs, and returns the time.
@@ -217,8 +221,8 @@ func (l *loop) judge(j *activeJob, now time.Time) (ends bool, err error) {
 		return isFinal(readErr) || now.Sub(l.lastRead) > outageTimeout && l.failedReads >= outageReads, readErr
 	case j.CancelNow:
 		return true, nil
-	case len(stalled) > 0:
-		return true, &StalledError{stalled}
+	case len(stalled.Reasons) > 0:
+		return true, stalled
 	case j.Until != nil:
 		ends, err = j.Until(state)
 		return ends || err != nil, err
@@ -239,7 +243,7 @@ func (l *loop) updateTasks(j *activeJob, now time.Time) (err error) {
 			l.noteDeparture(t.Removing(), now)
 		}
 		if over {
-			l.releasable = true
+			l.releaseSoon()
 		} else if t.stage == inFlight && t.confirmations > 0 {
 			l.pause = firstPoll // the poll that confirms it follows soon
 		}
@@ -248,14 +252,14 @@ func (l *loop) updateTasks(j *activeJob, now time.Time) (err error) {
 }
 
 // stalled finds the stalled reassignments of a job, with their reasons.
-func (l *loop) stalled(j *activeJob, now time.Time) map[int32]string {
-	reasons := map[int32]string{}
+func (l *loop) stalled(j *activeJob, now time.Time) *StalledError {
+	found := &StalledError{Reasons: map[int32]string{}, IsStarved: true}
 	for _, t := range j.in(inFlight) {
 		if t.judgeStall(now, l.meter.last, l.settings); t.stalled != "" {
-			reasons[t.Partition] = t.stalled
+			found.Reasons[t.Partition], found.IsStarved = t.stalled, found.IsStarved && t.isStarved(l.meter.last, l.settings)
 		}
 	}
-	return reasons
+	return found
 }
 
 // updateDetached applies the last poll to the reassignments whose jobs have returned.
@@ -271,6 +275,9 @@ func (l *loop) updateDetached(now time.Time) {
 		position := positionOf(state, t.Partition, t.To)
 		if position == arrived {
 			l.noteDeparture(t.Removing(), now)
+		}
+		if position != moving {
+			l.releaseSoon()
 		}
 		return position != moving
 	})
@@ -297,19 +304,22 @@ func (l *loop) end(ctx, round context.Context, ended map[*activeJob]error) bool 
 	l.cancel(ctx, cancelled)
 	l.detached = append(l.detached, slices.DeleteFunc(left, func(t *task) bool { return t.stage != inFlight })...)
 	l.jobs = slices.DeleteFunc(l.jobs, func(j *activeJob) bool { _, is := ended[j]; return is })
-	l.releasable = true
 	if early { // the time of these jobs may be over, so the clean-up has its own
 		limited, cancel := context.WithTimeout(ctx, releaseTimeout)
 		defer cancel()
 		round = limited
 	}
-	l.release(round)
 	for j, err := range ended {
 		for _, t := range j.in(finished) {
 			l.meter.returned.add(t, l.meter.last)
 		}
-		j.close(l.throttler.Held(j.Topic), l.warnings, err)
-		l.warnings = nil
+		j.err, l.returning = err, append(l.returning, j)
+	}
+
+	if early || len(l.tasksIn(waiting)) == 0 {
+		l.release(round)
+	} else {
+		l.postponeRelease()
 	}
 	return len(cancelled) > 0
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
@@ -38,7 +39,7 @@ func (l *loop) startFirstReads(round context.Context) (await func() firstReads) 
 	// New moves change the order of all that wait.
 	if slices.ContainsFunc(first.jobs, (*activeJob).changesBrokers) {
 		brokers, listed := l.brokersToAsk(l.tasksIn(waiting)), l.listed
-		reading.Go(func() { first.facts = readFacts(round, l.kafka, brokers, listed, readTimeout) })
+		reading.Go(func() { first.facts = l.readFacts(round, brokers, listed) })
 		l.lacksTurns = true
 	}
 
@@ -64,11 +65,12 @@ func (l *loop) prepare(round context.Context, first firstReads) {
 
 		j.prepared = true
 		earlier = append(earlier, throttle.Earlier{
-			Topic:   j.Topic,
-			Noted:   j.Throttle,
-			Resumes: (j.Creates || len(j.Moves) > 0) && !j.OnlyKnownRates,
-			Moves:   movesOf(j.tasks),
-			Moving:  func(p int32) bool { _, moves := j.seen.Moving[p]; return moves },
+			Topic:    j.Topic,
+			Noted:    j.Throttle,
+			Declared: j.Declared,
+			Resumes:  (j.Creates || len(j.Moves) > 0) && !j.OnlyKnownRates,
+			Moves:    movesOf(j.tasks),
+			Moving:   func(p int32) bool { _, moves := j.seen.Moving[p]; return moves },
 		})
 	}
 	if len(earlier) == 0 {
@@ -76,7 +78,7 @@ func (l *loop) prepare(round context.Context, first firstReads) {
 	}
 
 	l.warnings = append(l.warnings, l.throttler.TakeOver(round, first.throttled, earlier)...)
-	l.releasable = true
+	l.releaseBy = time.Now()
 	for _, t := range slices.Concat(l.tasksIn(waiting), l.inProgress()) {
 		t.measureSize(first.facts.LogDirs)
 	}

@@ -5,7 +5,6 @@ package reassign
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -13,16 +12,21 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 )
 
 // measurement is the state of the brokers, which the executor reads every few seconds.
 type measurement struct {
 	LogDirs
 	at time.Time
+	// overdue is the time that the measurement does not cover, because a broker is slow or silent.
+	overdue time.Duration
 	// alive is nil if the cluster did not answer.
 	alive map[int32]bool
 	// down has the brokers that are down, see outages.
 	down map[int32]time.Time
+	// survey is nil unless a copy is about to stall.
+	survey *survey
 }
 
 // isSilent reports whether a broker has not responded, although it is not down.
@@ -64,6 +68,10 @@ type meter struct {
 	// result receives the measurement in progress, nil if there is none.
 	result chan measurement
 	last   measurement
+	// began is when the newest measurement was started, and lastBegan when last was.
+	began, lastBegan time.Time
+	// traffic has the write rates that the surveys show.
+	traffic overview.TrafficMeter
 	// returned is the progress of jobs that have returned, logged the progress in the last log
 	// line.
 	returned, logged progress
@@ -75,7 +83,7 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 	m, tasks := &l.meter, l.inProgress()
 	select {
 	case m.last = <-m.result:
-		m.result, m.last.at = nil, now
+		m.result, m.last.at, m.lastBegan = nil, now, m.began
 		var brokers []int32
 		for _, t := range tasks {
 			brokers = append(append(brokers, t.From...), t.To...)
@@ -85,14 +93,22 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 			t.watch.measure(t, m.last)
 			t.measureSize(m.last.LogDirs)
 		}
+		if m.last.survey != nil {
+			m.judgeStarvation(m.last.survey, tasks)
+		}
 		l.noteAlive(m.last.alive)
 		l.logProgress(now)
 	default:
 	}
+	validFor := m.interval
+	if len(m.last.silent) > 0 {
+		validFor = 0 // a broker that has crashed is silent first, and only a later measurement shows that it is down
+	}
+	m.last.overdue = max(now.Sub(m.lastBegan)-validFor, 0)
 	if now.Before(m.next) || m.result != nil || len(tasks) == 0 {
 		return
 	}
-	m.next = now.Add(m.interval)
+	m.began, m.next = now, now.Add(m.interval)
 	brokers, of := map[int32]bool{}, kafkaapi.TopicPartitions{}
 	for _, t := range tasks {
 		of[t.Topic] = append(of[t.Topic], t.Partition)
@@ -100,13 +116,16 @@ func (l *loop) measure(ctx context.Context, now time.Time) {
 			brokers[id] = true
 		}
 	}
-	result, timeout := make(chan measurement, 1), m.interval*4/5
+	surveys := slices.ContainsFunc(tasks, func(t *task) bool { return t.isAboutToStall(now, l.settings) })
+	result := make(chan measurement, 1)
 	m.result = result
 	go func() {
-		ctx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
 		alive := aliveOf(registeredBrokers(ctx, l.kafka))
-		result <- measurement{alive: alive, LogDirs: LogDirsOf(l.kafka.DescribeLogDirs(ctx, slices.Sorted(maps.Keys(brokers)), of))}
+		next := measurement{alive: alive, LogDirs: LogDirsOf(l.dirs.read(ctx, brokers, of))}
+		if surveys {
+			next.survey = l.readSurvey(ctx, alive)
+		}
+		result <- next
 	}()
 }
 

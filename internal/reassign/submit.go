@@ -59,7 +59,7 @@ func (l *loop) next(round context.Context, f facts) ([]*task, facts) {
 		judged = l.tasksIn(waiting)
 	}
 	if brokers := l.brokersToAsk(judged); !f.covers(brokers) {
-		f = readFacts(round, l.kafka, brokers, l.listed, readTimeout)
+		f = l.readFacts(round, brokers, l.listed)
 	}
 	l.noteAlive(f.alive)
 	if l.lacksTurns {
@@ -90,7 +90,7 @@ func (l *loop) candidates(s slots) (tasks []*task) {
 // round in which a slow broker has delayed the submission. The poll comes last, because it is quick.
 func (l *loop) checkAgain(round context.Context, batch []*task, f facts) ([]*task, facts) {
 	if f.isOlderThan(maxReadAge) {
-		f = readFacts(round, l.kafka, l.brokersToAsk(batch), l.listed, readTimeout)
+		f = l.readFacts(round, l.brokersToAsk(batch), l.listed)
 	}
 	l.readAgain(round, batch)
 
@@ -127,7 +127,7 @@ func (l *loop) isMoving(t *task) bool {
 
 func (l *loop) refuse(t *task, err error) {
 	t.stage, t.rejection = rejected, err
-	l.releasable = true
+	l.releaseSoon()
 }
 
 // isRejection reports whether a request was certainly not carried out. After other errors it may have
@@ -194,16 +194,6 @@ func movesOf(tasks []*task) []Move {
 		moves = append(moves, t.Move)
 	}
 	return moves
-}
-
-// release removes the throttle that no reassignment needs any more.
-func (l *loop) release(ctx context.Context) {
-	if !l.releasable {
-		return
-	}
-	l.releasable = false
-	needed := append(l.inProgress(), l.tasksIn(waiting)...)
-	l.warnings = append(l.warnings, l.throttler.Release(ctx, movesOf(needed))...)
 }
 
 // inProgress returns all reassignments that are in progress or may be, including those whose job has

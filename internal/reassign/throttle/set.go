@@ -136,7 +136,7 @@ func (s *setting) adoptEntries() {
 	}
 }
 
-// setEntries adds the missing entries to the lists, and removes stale ones with the same request.
+// setEntries adds the missing entries to the lists.
 func (s *setting) setEntries(ctx context.Context) {
 	var alterations []kafkaapi.Alteration
 	wanted := s.entries()
@@ -147,7 +147,10 @@ func (s *setting) setEntries(ctx context.Context) {
 		}
 		on := s.topic(name)
 		on.addOwned(on.current(s.found[name].lists).missing(add))
-		alterations = append(alterations, on.change(name, s.found[name].lists, add, on.stale))
+		for _, id := range add.brokers() {
+			on.brokers[id] = true // it gets rates even if a "*" covers its entries
+		}
+		alterations = append(alterations, on.change(name, s.found[name].lists, add, lists{}))
 	}
 	for _, result := range s.kafka.AlterConfigs(ctx, alterations, false) {
 		if result.Err != nil {
@@ -155,7 +158,7 @@ func (s *setting) setEntries(ctx context.Context) {
 			continue
 		}
 		on, add := s.topic(result.Entity.Name), wanted[result.Entity.Name]
-		on.wrote(on.stale.without(add), add.without(add.without(on.owned))) // an entry that a "*" covers is not owned
+		on.wrote(lists{}, add.without(add.without(on.owned))) // an entry that a "*" covers is not owned
 	}
 }
 
@@ -235,8 +238,6 @@ const (
 // confirm waits until each broker shows the entries and its own rates. It includes the brokers whose
 // reassignments have failed since: Release removes only the rates that a broker shows.
 func (s *setting) confirm(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, setTimeout)
-	defer cancel()
 	wanted, ids := s.entries(), s.rated
 	errs := make([]error, len(ids))
 	kafkaapi.EachBroker(ids, func(i int, id int32) {
@@ -293,9 +294,12 @@ func awaitRates(ctx context.Context, kafka Kafka, id int32, wanted [sides]int64,
 	})
 }
 
-// await polls until done returns true or an error. At the end of the context, the error says why it
-// has waited.
+// await polls until done returns true or an error. After setTimeout or at the end of the context, the error says why
+// it has waited. setTimeout ends no request of done, so a slow broker has its whole request timeout.
 func await(ctx context.Context, what string, done func() (bool, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, setTimeout)
+	defer cancel()
+
 	err := poll.Until(ctx, firstPause, lastPause, done)
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("waiting for %s: %w", what, context.Cause(ctx))

@@ -172,6 +172,10 @@ func (o *operation) write(ctx context.Context, change configset.Change) error {
 
 	o.resets = change.Delete
 	confirm := o.Rules.BeforeWrite(ctx, o.planned(change))
+	change, err := o.keepThrottle(ctx, change)
+	if err != nil {
+		return err
+	}
 	if err := o.Run.Kafka.AlterConfigs(ctx, o.alteration(change), false)[0].Err; err != nil {
 		return err
 	}

@@ -78,7 +78,7 @@ func (o *operation) recheckChange(ctx context.Context, change configset.Change) 
 	diags := o.judge(ctx, kind, change.Only(keys), change.Only(without(change.Keys(), keys)), present)
 	o.diags.Append(diags...)
 	if diags.HasError() {
-		o.State, diags = o.State.refreshed(ctx, o.remembered, present, o.unmanagedInState(), o.Remember)
+		o.State, diags = o.refreshed(ctx, o.Request, o.remembered, present, o.unmanagedInState())
 		o.diags.Append(diags...)
 		return nil, errStopped
 	}

@@ -41,7 +41,7 @@ func (p *Part) Refresh(ctx context.Context, r Request) (*Values, diag.Diagnostic
 	needsConfigs := r.Entity.Type == kafkaapi.EntityClientMetrics || r.Entity.Type == kafkaapi.EntityGroup && remembered.Imported
 	hasConfigs := slices.ContainsFunc(found.Configs, r.Entity.Own) || len(remembered.stillShownAsDefault(prior, found)) > 0
 	if err == nil && (hasConfigs || !needsConfigs) {
-		next, more := r.State.refreshed(ctx, remembered, found, unmanaged, r.Remember)
+		next, more := p.refreshed(ctx, r, remembered, found, unmanaged)
 		return &next, append(warnings, more...)
 	}
 
@@ -62,18 +62,20 @@ func (p *Part) Refresh(ctx context.Context, r Request) (*Values, diag.Diagnostic
 	return &r.State, diags
 }
 
-// refreshed returns a state with the configs that were read, and writes the private state that belongs to it.
-func (v Values) refreshed(
-	ctx context.Context, remembered private, found kafkaapi.EntityConfigs, unmanaged configset.Unmanaged, to shared.PrivateWriter,
+// refreshed returns the state of a request with the configs that were read, and writes the private state that belongs to it.
+func (p *Part) refreshed(
+	ctx context.Context, r Request, remembered private, found kafkaapi.EntityConfigs, unmanaged configset.Unmanaged,
 ) (Values, diag.Diagnostics) {
-	prior := v.state()
+	v, prior := r.State, r.State.state()
 	prior.DeclaredKeys = remembered.Declared
 	asDefault := remembered.stillShownAsDefault(prior, found)
 	own, types := ownConfigs(found.Entity, found.Configs, asDefault...)
+	diags := p.hideThrottle(ctx, r, own)
 
 	next := configset.Refresh(prior, own, unmanaged)
 	v.Config, v.Sensitive, v.SensitiveKeys = mapValue(next.Config), mapValue(next.Sensitive), setValue(next.SensitiveKeys)
-	return v, private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}.write(ctx, to, next)
+	remembered = private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}
+	return v, append(diags, remembered.write(ctx, r.Remember, next)...)
 }
 
 // stillShownAsDefault returns the keys of ShownAsDefault that have the value of the state.
