@@ -73,6 +73,8 @@ const (
 	ByRoom
 	// ByMissingRack means that brokers without a rack get no replicas and keep theirs.
 	ByMissingRack
+	// ByUnknownCapacity means that moves help only with some of the capacities that the brokers may have.
+	ByUnknownCapacity
 )
 
 var shortfallTexts = map[ShortfallKind]string{
@@ -100,6 +102,7 @@ var reasonTexts = map[Reason]string{
 	ByTotalSize:         "The brokers are too small for their replicas. Add disks or brokers, or delete data.",
 	ByRoom:              "More replicas would fill a volume above " + strconv.Itoa(FillLimit) + " %. Add disks or brokers, or delete data.",
 	ByMissingRack:       "A broker without a rack gets no replicas and keeps its own, while others have racks. Set its broker.rack.",
+	ByUnknownCapacity:   "Empty log directories of equal size may be one disk or several, so the shares are uncertain. Set capacity.",
 }
 
 // String returns the reason and the thing to do, in full sentences with the names of the options.

@@ -67,11 +67,13 @@ type operator struct {
 	onInterruption reassign.Interruption
 	// goal is the configuration, applied the goal in state.
 	goal, applied goal
+	// lastApplies counts the applies with copies, from the first one that has not lowered the measure.
+	lastApplies int
 }
 
-// simulateBalance runs a few applies while the goal and the cluster change. Then it applies until the plan is empty.
-func simulateBalance(t *testing.T, d dice) *cluster {
-	o := &operator{cluster: newUnevenCluster(d), dice: d, t: t, terraform: acctest.New(t, acctest.Values{})}
+func newOperator(t *testing.T, d dice, c *cluster) *operator {
+	t.Helper()
+	o := &operator{cluster: c, dice: d, t: t, terraform: acctest.New(t, acctest.Values{})}
 	o.terraform.NewServer = func() acctest.Server { return newServer(o.cluster, o.settings) }
 	o.resource = o.terraform.Resource("kafka_cluster_balance")
 	o.onInterruption = oneOf(d, reassign.Continue, reassign.Continue, reassign.Cancel)
@@ -80,7 +82,12 @@ func simulateBalance(t *testing.T, d dice) *cluster {
 		MaxMovesPerBroker:      oneOf(d, 1, 2, 5),
 		StallTimeout:           d.seconds(40, 120),
 	}
+	return o
+}
 
+// simulateBalance runs a few applies while the goal and the cluster change. Then it applies until the plan is empty.
+func simulateBalance(t *testing.T, d dice) *cluster {
+	o := newOperator(t, d, newUnevenCluster(d))
 	for range 1 + d.IntN(3) {
 		o.editGoal()
 		o.runWithSurprises()

@@ -24,5 +24,6 @@
 //	balance_scenario_test.go    the cluster, and what changes between a plan and its apply
 //	balance_test.go             the goals, plans and applies of a seed
 //	wayout_test.go              the last applies, which follow the advice of errors until the plan is empty
+//	ending_test.go              the measure that these applies lower, and a cluster whose shares change
 //	balance_invariants_test.go  what must hold for a balance
 package simulation

@@ -35,7 +35,9 @@ func (o *operator) finish() {
 		}
 
 		if said = plan.Diagnostics; hasChanges(plan) {
+			before := o.measure()
 			said = slices.Concat(said, o.applyPlan(plan, r, 0))
+			o.checkProgress(before, r)
 		}
 		switch {
 		case len(said.Errors()) == 0:
@@ -59,6 +61,7 @@ func (o *operator) finish() {
 			return
 		}
 
+		o.lastApplies = 0
 		o.change(func() {
 			o.counts["ways out"]++
 			oneOf(o.dice, named...)()

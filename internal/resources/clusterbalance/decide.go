@@ -18,6 +18,8 @@ type work struct {
 	goal goal
 	// options are those of the goal with the facts of the cluster.
 	options placement.Options
+	// mostCapacity is the capacity of the options if equal, empty directories are separate disks.
+	mostCapacity map[int32]int64
 	// isUnwell: a broker is not well, so the work only empties and demotes.
 	isUnwell bool
 
@@ -31,6 +33,8 @@ type work struct {
 	// after the planner had given these brokers less.
 	cramped    map[int32]string
 	hasDropped bool
+	// lacksProgress: the copies of the planner were dropped, because later applies could undo them.
+	lacksProgress bool
 	// rates are the throttle rates of earlier applies that can be removed, because their brokers are live.
 	rates throttle.Rates
 	// shortfalls say which parts of the goal the moves do not reach, and why.
@@ -43,21 +47,22 @@ func decide(c *cluster, g goal, noted throttle.Rates) (*work, error) {
 	c.assumeCancellations(g.toEmpty)
 	options := optionsFor(c, g)
 	w, err := newWork(c, g, options, noted)
-	if err != nil || len(g.Capacity) > 0 || !w.onlyEvensOut() {
+	if err != nil || maps.Equal(options.Capacity, w.mostCapacity) || !w.onlyEvensOut() && !w.lacksProgress {
 		return w, err
 	}
 
 	// Disks look like one when moves have emptied them, and the smaller share would undo these moves. So a cluster stays
 	// as it is if it is even for separate disks.
-	ifSeparate := c.volumes(g.toEmpty, func(b *broker) int64 { return b.volumeIfSeparate })
-	if maps.Equal(ifSeparate, options.Capacity) {
-		return w, nil
-	}
-	options.Capacity = ifSeparate
-	if other, err := newWork(c, g, options, noted); err != nil || other.preview.Replicas == 0 {
+	options.Capacity = w.mostCapacity
+	if other, err := newWork(c, g, options, noted); err != nil || other.isAsEvenAsFits() {
 		return other, err
 	}
 	return w, nil
+}
+
+// isAsEvenAsFits reports whether the planner has found no copy, or the disks cannot take those that would help.
+func (w *work) isAsEvenAsFits() bool {
+	return w.preview.Replicas == 0 && (!w.lacksProgress || len(w.cramped) > 0)
 }
 
 // newWork returns the work for the planner's options.
@@ -65,10 +70,21 @@ func newWork(c *cluster, g goal, options placement.Options, noted throttle.Rates
 	w := &work{cluster: c, goal: g, options: options, rates: maps.Clone(noted), cramped: map[int32]string{}}
 	maps.DeleteFunc(w.rates, func(id int32, _ [2]int64) bool { return c.isDown(id) })
 
+	w.mostCapacity = g.Capacity
+	if len(g.Capacity) == 0 {
+		w.mostCapacity = c.volumes(g.toEmpty, func(b *broker) int64 { return b.volumeIfSeparate })
+	}
+
 	w.isUnwell, w.holds = len(c.unwell(g)) > 0, w.findHolds()
 	plan, err := w.planMoves()
 	if err != nil {
 		return nil, err
+	}
+
+	if w.lacksProgress = !w.makesProgress(); w.lacksProgress {
+		if plan.Shortfalls, err = w.dropCopies(plan.Shortfalls); err != nil {
+			return nil, err
+		}
 	}
 
 	w.demoteLeaders()

@@ -78,8 +78,7 @@ func (w *work) withoutGuessedCapacity(s placement.Shortfall) placement.Shortfall
 
 // fullDirs returns a text that names the directories for which the balance does less, if there are any.
 func (w *work) fullDirs(planned []placement.Shortfall) []string {
-	lacksRoom := slices.ContainsFunc(planned, func(s placement.Shortfall) bool { return slices.Contains(s.Reasons, placement.ByRoom) })
-	if !lacksRoom && !w.hasDropped {
+	if !hasReason(planned, placement.ByRoom) && !w.hasDropped {
 		return nil
 	}
 

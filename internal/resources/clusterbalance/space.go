@@ -33,35 +33,16 @@ func (w *work) planMoves() (plan placement.ClusterPlan, err error) {
 			// The other moves may have taken the space, or be part of the same change of a list.
 			w.options.Scope, w.options.Room, lowerings = placement.EmptyAndDemote, w.rooms(), 0
 		default:
-			return plan, w.dropOptionalMoves()
+			for w.dropStuckMoves() {
+				w.preview = w.newPreview()
+			}
+			return plan, nil
 		}
 	}
 }
 
 // empties reports whether a partition that moves has a replica on a broker to empty.
 func (w *work) empties(t reassign.Transfer) bool { return placement.HasAny(t.From, w.goal.toEmpty) }
-
-// dropOptionalMoves removes the optional moves that do not fit.
-//
-// The room of a broker with several directories depends on those that Kafka chooses next. Each move changes that, and the
-// way back can look better afterwards. So the copies then also go unless they bring the bytes closer to the shares, which
-// cannot go in circles.
-func (w *work) dropOptionalMoves() error {
-	for w.dropStuckMoves() {
-		w.preview = w.newPreview()
-	}
-	if len(w.cramped) == 0 || !w.onlyEvensOut() || w.narrowsBytes() {
-		return nil
-	}
-
-	withoutRoom := w.options
-	withoutRoom.Room, w.hasDropped = map[int32]placement.Room{}, true
-	for id := range w.brokers {
-		withoutRoom.Room[id] = placement.Room{}
-	}
-	_, err := w.planOnce(withoutRoom)
-	return err
-}
 
 // planOnce sets the planner's moves and their preview.
 func (w *work) planOnce(options placement.Options) (placement.ClusterPlan, error) {
@@ -74,27 +55,6 @@ func (w *work) planOnce(options placement.Options) (placement.ClusterPlan, error
 	w.dropUnsafeMoves()
 	w.preview = w.newPreview()
 	return plan, nil
-}
-
-// onlyEvensOut reports whether there are copies, and none of them empties a broker or repairs racks.
-func (w *work) onlyEvensOut() bool {
-	for p := range w.moves {
-		if w.copiesByPurpose(p)[evensOut] < len(w.copies(p)) {
-			return false
-		}
-	}
-	return w.preview.Replicas > 0
-}
-
-// narrowsBytes reports whether the moves lower the sum of the squared bytes of the brokers, each divided by its
-// capacity. That sum is lowest when all brokers have their shares.
-func (w *work) narrowsBytes() bool {
-	change, gains := 0.0, w.gains()
-	for _, l := range w.loads() {
-		after, gain := float64(l.after.Bytes), float64(gains[l.id])
-		change += gain * (2*after - gain) / float64(max(w.options.Capacity[l.id], 1))
-	}
-	return change < 0
 }
 
 // rooms returns the bytes that each broker can gain when the reassignments in progress have ended.
