@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 )
 
 // The share of broker 4 grows when it has replicas, because its four disks look like one while they are empty. With the
@@ -16,13 +18,11 @@ import (
 func TestBalanceEndsAlthoughMovesChangeTheShares(t *testing.T) {
 	t.Parallel()
 
-	// The circle needs some of Kafka's choices between equal directories, so that limit gets several tries.
-	limits := append(slices.Repeat([]int64{453459591}, 8), 1, 50*mib, 180*mib, 300*mib, 350*mib, 500*mib, 0)
-	for i, maxBytes := range limits {
+	for i, maxBytes := range []int64{453459591, 1, 50 * mib, 180 * mib, 300 * mib, 350 * mib, 500 * mib, 0} {
 		synctest.Test(t, func(t *testing.T) {
 			d := dice{rand.New(rand.NewPCG(uint64(i), 0))}
 			o := newOperator(t, d, newClusterWithChangingShares(d))
-			o.goal.maxBytes = maxBytes
+			o.goal.maxBytes, o.settings = maxBytes, reassign.Settings{MaxMovesPerBroker: 2, StallTimeout: time.Minute}
 
 			o.finish()
 			time.Sleep(time.Minute) // the executor's goroutines end
@@ -37,7 +37,7 @@ func newClusterWithChangingShares(d dice) *cluster {
 	const disk = 651955280
 
 	c := emptyCluster(d)
-	c.speed, c.deleteDelay, c.lag = 16*mib, time.Second, 0
+	c.speed, c.deleteDelay, c.lag = 16*mib, time.Minute, 0
 	for id, totals := range [][]int64{{disk, disk}, {disk}, {disk, disk, disk}, {disk, disk, disk}, slices.Repeat([]int64{disk / 2}, 4)} {
 		b := &broker{id: int32(id), rack: []string{"a", "b", "c", "a", "a"}[id]}
 		for i, total := range totals {

@@ -30,7 +30,7 @@ func TestRatesMeetTheirGoals(t *testing.T) {
 				t.Errorf("got %+v, which is not clearly better than %+v", f, none)
 			}
 
-			// Logs of an hour do not show the mean rate, so the usual cluster misses this goal.
+			// Logs of an hour do not show the mean rate, so only longer ones have this goal.
 			hasGoal := f.Rates == exactRates || f.Case == caseLongLogs
 			if hasGoal && (max(in, leaderIn) > 0.04 || slices.Max(f.Loss) > 0.02) {
 				t.Errorf("got %+v, want medians within 0.04 and no loss above 0.02", f)
