@@ -146,7 +146,7 @@ func (c *cluster) checkMoveOfBalance(p *partition, to []int32) {
 	if slices.Contains(a.keep, p.topic) || slices.ContainsFunc(adding, isClosed) || a.maxBytes > 0 && a.copied > a.maxBytes {
 		c.violate("a move obeys the goal", text)
 	}
-	if len(to) != len(p.replicas) && time.Since(p.changed) > pollAge {
+	if len(to) != len(p.replicas) && !c.isUnforeseen(p) {
 		c.violate("the replication factor stays", text)
 	}
 	if a.isInState && a.joined != nil && len(adding) > 0 {
@@ -155,6 +155,11 @@ func (c *cluster) checkMoveOfBalance(p *partition, to []int32) {
 
 	c.checkRacks(p, to, text)
 	c.checkWhileNotWell(p, to, text)
+}
+
+// isUnforeseen reports whether another tool has begun to move a partition during the apply, too late for its last poll.
+func (c *cluster) isUnforeseen(p *partition) bool {
+	return p.meddled.After(c.apply.began) && time.Since(p.meddled) <= pollAge+c.lag
 }
 
 func (c *cluster) checkRacks(p *partition, to []int32, text string) {

@@ -16,7 +16,7 @@ import (
 func TestBalanceKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, simulateBalance, "submissions", "elections", "interrupts", "copies above 90 %", "bounded applies",
 		"applies after a broker joined", "moves while a broker is not well", "throttles of another tool", "cancellations",
-		"ways out", "empty plans")
+		"ways out", "empty plans", "moves that end just before an apply")
 }
 
 // goal is the configuration of kafka_cluster_balance.
@@ -135,6 +135,11 @@ func (o *operator) runWithSurprises() {
 		r.isUnchanged, r.isDrift = false, false
 		o.change(func() { o.surprise(o.dice) })
 		time.Sleep(o.seconds(10, 20))
+	}
+
+	if o.oneIn(4) {
+		r.isUnchanged, r.isDrift = false, false
+		o.endMoveOfOthers(o.dice)
 	}
 
 	interruptAfter := time.Duration(0)

@@ -26,5 +26,6 @@
 //	balance_test.go             the goals, plans and applies of a seed
 //	wayout_test.go              the last applies, which follow the advice of errors until the plan is empty
 //	ending_test.go              the measure that these applies lower, and a cluster whose shares change
+//	lag_test.go                 moves that end just before an apply, while brokers still show them
 //	balance_invariants_test.go  what must hold for a balance
 package simulation

@@ -45,7 +45,7 @@ func emptyCluster(d dice) *cluster {
 		awaited:     oneOf(d, kafkaapi.AwaitsNew, kafkaapi.AwaitsAllIfFewer, kafkaapi.AwaitsAll),
 		speed:       4 * mib,
 		deleteDelay: oneOf(d, time.Second, time.Minute, time.Minute),
-		lag:         oneOf(d, 0, 30*time.Millisecond, 500*time.Millisecond),
+		lag:         oneOf(d, 0, 30*time.Millisecond, 500*time.Millisecond, maxLag),
 		growth:      []int64{0},
 		violations:  map[string]string{},
 		counts:      map[string]int{},
