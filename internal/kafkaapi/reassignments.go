@@ -140,6 +140,22 @@ const maxReassignments = 500
 // topic and partition, the preferred leader first. Nil replicas cancel a reassignment. It returns the
 // errors of rejected partitions. The others have been started, not completed.
 func (c *Client) Reassign(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {
+	return c.reassign(ctx, replicas, false)
+}
+
+// ReassignKeepingCounts is Reassign for lists that must be as long as the present ones. Since Kafka 4.1, the controller
+// rejects the others (KIP-860), see IsOtherCount. Older versions accept them.
+func (c *Client) ReassignKeepingCounts(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {
+	return c.reassign(ctx, replicas, true)
+}
+
+// IsOtherCount reports whether an error of ReassignKeepingCounts says that the partition has another number of replicas.
+func IsOtherCount(err error) bool {
+	rejection, isRejection := errors.AsType[*Error](err)
+	return isRejection && rejection.Code == kerr.InvalidReplicationFactor.Code
+}
+
+func (c *Client) reassign(ctx context.Context, replicas map[string]map[int32][]int32, keepsCounts bool) map[string]map[int32]error {
 	var todo []reassignment
 	for _, topic := range slices.Sorted(maps.Keys(replicas)) {
 		c.forgetPrefetched(Topic(topic))
@@ -148,7 +164,7 @@ func (c *Client) Reassign(ctx context.Context, replicas map[string]map[int32][]i
 			todo = append(todo, reassignment{topic, p, replicas[topic][p]})
 		}
 	}
-	w := c.reassignWriter()
+	w := c.reassignWriter(keepsCounts)
 	var errs map[string]map[int32]error
 	for part := range slices.Chunk(todo, maxReassignments) {
 		for i, err := range w.run(ctx, part) {
@@ -162,9 +178,12 @@ func (c *Client) Reassign(ctx context.Context, replicas map[string]map[int32][]i
 
 // reassignWriter sends frames, because sarama does not export the error of a partition: a rejected
 // reassignment would count as started.
-func (c *Client) reassignWriter() writer[reassignment, *kmsg.AlterPartitionAssignmentsResponse] {
+func (c *Client) reassignWriter(keepsCounts bool) writer[reassignment, *kmsg.AlterPartitionAssignmentsResponse] {
 	return writer[reassignment, *kmsg.AlterPartitionAssignmentsResponse]{
-		client: c, request: reassignRequest, errorOf: reassignError,
+		client: c, errorOf: reassignError,
+		request: func(todo []reassignment) transport.Request[*kmsg.AlterPartitionAssignmentsResponse] {
+			return reassignRequest(todo, keepsCounts)
+		},
 		// Sending the same replicas again changes nothing. A cancel that finds no reassignment was made
 		// by the earlier try.
 		repeated: func(r reassignment, code int16) bool {
@@ -173,8 +192,9 @@ func (c *Client) reassignWriter() writer[reassignment, *kmsg.AlterPartitionAssig
 	}
 }
 
-func reassignRequest(todo []reassignment) transport.Request[*kmsg.AlterPartitionAssignmentsResponse] {
+func reassignRequest(todo []reassignment, keepsCounts bool) transport.Request[*kmsg.AlterPartitionAssignmentsResponse] {
 	r := kmsg.NewPtrAlterPartitionAssignmentsRequest()
+	r.AllowReplicationFactorChange = !keepsCounts
 	for _, change := range todo {
 		partition := kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: change.partition, Replicas: change.replicas}
 		if last := len(r.Topics) - 1; last >= 0 && r.Topics[last].Topic == change.topic {

@@ -43,6 +43,12 @@ func TestMovePartitions(t *testing.T) {
 		t.Errorf("an absent topic gives %v", got)
 	}
 	waitReplicas(ctx, t, client, topic, [][]int32{{3, 1}, {1, 2}, {1, 2}, {1, 2}})
+	if client.transport.Offers(opReassign.key, 1) {
+		counted := client.ReassignKeepingCounts(ctx, map[string]map[int32][]int32{topic: {1: {1, 2, 3}, 2: {2, 1}, 3: {1, 99}}})[topic]
+		if !IsOtherCount(counted[1]) || counted[2] != nil || IsOtherCount(counted[3]) {
+			t.Errorf("lists that must keep their length give %v", counted)
+		}
+	}
 	// A cancel without a reassignment.
 	none := reassignOne(ctx, client, topic, map[int32][]int32{0: nil})
 	if !errors.Is(none[0], ErrNoReassignment) {

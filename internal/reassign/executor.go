@@ -27,6 +27,7 @@ type Kafka interface {
 	DescribeLogDirs(ctx context.Context, brokers []int32, of kafkaapi.TopicPartitions) []kafkaapi.BrokerLogDirs
 	HasReportedSpace(broker int32) bool
 	Reassign(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error
+	ReassignKeepingCounts(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error
 }
 
 // Settings are the provider's reassignment block.
@@ -96,6 +97,9 @@ type Job struct {
 	OnlyWaits bool
 	// Optional are the partitions whose copies must stay below placement.FillLimit.
 	Optional map[int32]bool
+	// KeepsCounts lets Kafka reject a move that changes the number of replicas, which gives ErrMoved. The controller
+	// knows of reassignments that brokers do not show yet.
+	KeepsCounts bool
 	// AnyDisk submits moves even if a broker lacks the disk space.
 	AnyDisk bool
 	// AnyHealth submits moves even if they lose healthy replicas or cannot complete, see HealthProblem.

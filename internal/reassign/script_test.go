@@ -114,6 +114,10 @@ func (s *scripted) Reassign(ctx context.Context, replicas map[string]map[int32][
 	return results
 }
 
+func (s *scripted) ReassignKeepingCounts(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {
+	return s.Reassign(ctx, replicas)
+}
+
 // throttleKeys are the configs that a replication throttle consists of, by the type of their
 // entity.
 var throttleKeys = map[kafkaapi.EntityType][]string{

@@ -3,6 +3,7 @@
 package reassign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -137,20 +138,33 @@ func isRejection(err error) bool {
 	return errors.As(err, &fromBroker) && !fromBroker.Temporary()
 }
 
-// reassign submits the replicas of all tasks with one request and returns the errors of those that
-// were rejected. Nil replicas cancel.
+// reassign submits the replicas of all tasks and returns the errors of those that were rejected. Nil
+// replicas cancel. It sends a second request only if some of the jobs keep the counts.
 func reassign(ctx context.Context, kafka Kafka, tasks []*task, replicas func(*task) []int32) map[*task]error {
-	var byTopic map[string]map[int32][]int32
+	var anyCount, sameCount map[string]map[int32][]int32
 	for _, t := range tasks {
-		byTopic = kafkaapi.SetPartition(byTopic, t.Topic, t.Partition, replicas(t))
+		if to := replicas(t); t.job.KeepsCounts && len(to) == len(t.From) {
+			sameCount = kafkaapi.SetPartition(sameCount, t.Topic, t.Partition, to)
+		} else {
+			anyCount = kafkaapi.SetPartition(anyCount, t.Topic, t.Partition, to)
+		}
 	}
-	if len(byTopic) == 0 {
-		return nil
+
+	var ofAny, ofSame map[string]map[int32]error
+	if len(anyCount) > 0 {
+		ofAny = kafka.Reassign(ctx, anyCount)
 	}
-	errs := kafka.Reassign(ctx, byTopic)
+	if len(sameCount) > 0 {
+		ofSame = kafka.ReassignKeepingCounts(ctx, sameCount)
+	}
+
 	rejected := map[*task]error{}
 	for _, t := range tasks {
-		if err := errs[t.Topic][t.Partition]; err != nil {
+		err := ofSame[t.Topic][t.Partition]
+		if kafkaapi.IsOtherCount(err) {
+			err = fmt.Errorf("%w: %w", ErrMoved, err)
+		}
+		if err = cmp.Or(err, ofAny[t.Topic][t.Partition]); err != nil {
 			rejected[t] = err
 		}
 	}

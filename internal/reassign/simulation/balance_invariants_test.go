@@ -146,7 +146,7 @@ func (c *cluster) checkMoveOfBalance(p *partition, to []int32) {
 	if slices.Contains(a.keep, p.topic) || slices.ContainsFunc(adding, isClosed) || a.maxBytes > 0 && a.copied > a.maxBytes {
 		c.violate("a move obeys the goal", text)
 	}
-	if len(to) != len(p.replicas) && !c.isUnforeseen(p) {
+	if len(to) != len(p.replicas) && (c.guardsCounts || !c.isUnforeseen(p)) {
 		c.violate("the replication factor stays", text)
 	}
 	if a.isInState && a.joined != nil && len(adding) > 0 {

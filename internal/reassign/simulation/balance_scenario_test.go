@@ -17,7 +17,7 @@ import (
 // than its racks.
 func newUnevenCluster(d dice) *cluster {
 	c := emptyCluster(d)
-	c.speed = 16 * mib
+	c.speed, c.guardsCounts = 16*mib, d.oneIn(3)
 
 	racks := oneOf(d, 0, 0, 2, 3)
 	for id := range int32(3 + d.IntN(2)) {

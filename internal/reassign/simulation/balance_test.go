@@ -195,7 +195,7 @@ func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.
 	o.endBalance(said)
 
 	if r.isSteady && len(said) == 0 {
-		time.Sleep(2 * time.Second)
+		time.Sleep(2*time.Second + o.lag) // until then, a broker can show a throttle that the apply has removed
 		stored := o.resource.Raw()
 		if next, _ := o.plan(); next.Action != acctest.NoOp {
 			o.fail("a warning names what is left", next.Diagnostics)

@@ -27,6 +27,8 @@ type cluster struct {
 	partitions []*partition
 	configs    map[kafkaapi.Entity]*history[map[string]string]
 	awaited    kafkaapi.Awaited
+	// guardsCounts: the controller rejects another number of replicas on request, as since Kafka 4.1.
+	guardsCounts bool
 	// speed is how many bytes a replica copies in a second without a throttle.
 	speed int64
 	// deletions are the removed logs that still take space, oldest first. deleteDelay is file.delete.delay.ms.

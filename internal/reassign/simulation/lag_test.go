@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
@@ -25,23 +26,48 @@ func TestLateEndOfAMoveKeepsTheNumberOfReplicas(t *testing.T) {
 		"added":    {[]int32{2}, []int32{2, 0}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			d := dice{rand.New(rand.NewPCG(1, 0))}
-			c := emptyCluster(d)
-			c.lag, c.brokers = maxLag, []*broker{newBroker(d, 0), newBroker(d, 1), newBroker(d, 2)}
-			p := c.addPartition("topic-0", 0, m.from, mib)
-
-			o := newOperator(t, d, c)
-			o.goal.toEmpty = []int32{2}
+			o, p := emptyingWithLag(t, m.from)
 			plan, r := o.plan()
-			c.completeForeignMove(p, m.to, time.Duration(len(placement.Added(m.to, m.from)))*time.Minute)
+			o.completeForeignMove(p, m.to, time.Duration(len(placement.Added(m.to, m.from)))*time.Minute)
 			said := o.applyPlan(plan, r, 0)
 
 			time.Sleep(time.Minute) // the executor's goroutines end
-			if len(said) > 0 || len(c.violations) > 0 || len(p.replicas) != len(m.to) || c.hasReplicas(2) {
-				t.Errorf("%s: %s after %s with %v", name, p, said, c.violations)
+			if len(said) > 0 || len(o.violations) > 0 || len(p.replicas) != len(m.to) || o.hasReplicas(2) {
+				t.Errorf("%s: %s after %s with %v", name, p, said, o.violations)
 			}
 		})
 	}
+}
+
+// Another tool adds a replica right after the reading of the apply, and no broker shows that before the submission.
+func TestControllerKeepsTheNumberOfReplicas(t *testing.T) {
+	t.Parallel()
+
+	synctest.Test(t, func(t *testing.T) {
+		o, p := emptyingWithLag(t, []int32{2})
+		o.guardsCounts = true
+		plan, r := o.plan()
+		time.AfterFunc(time.Millisecond, func() { o.completeForeignMove(p, []int32{2, 0}, 0) })
+		said := o.applyPlan(plan, r, 0)
+
+		time.Sleep(time.Minute) // the executor's goroutines end
+		if len(said) > 0 || len(o.violations) > 0 || len(p.replicas) != 2 || o.hasReplicas(2) {
+			t.Errorf("%s after %s with %v", p, said, o.violations)
+		}
+	})
+}
+
+// emptyingWithLag returns an operator who empties broker 2 of three, and the only partition.
+func emptyingWithLag(t *testing.T, replicas []int32) (*operator, *partition) {
+	t.Helper()
+	d := dice{rand.New(rand.NewPCG(1, 0))}
+	c := emptyCluster(d)
+	c.lag, c.awaited = maxLag, kafkaapi.AwaitsNew
+	c.brokers = []*broker{newBroker(d, 0), newBroker(d, 1), newBroker(d, 2)}
+
+	o := newOperator(t, d, c)
+	o.goal.toEmpty = []int32{2}
+	return o, c.addPartition("topic-0", 0, replicas, mib)
 }
 
 // endMoveOfOthers lets another tool replace, add or remove a replica, and returns when Kafka has completed that.

@@ -170,7 +170,15 @@ func (c *cluster) describeDir(id int32, d *directory, of kafkaapi.TopicPartition
 	return dir
 }
 
-func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]int32) (errs map[string]map[int32]error) {
+func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {
+	return c.reassign(replicas, false)
+}
+
+func (c *cluster) ReassignKeepingCounts(_ context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {
+	return c.reassign(replicas, c.guardsCounts)
+}
+
+func (c *cluster) reassign(replicas map[string]map[int32][]int32, keepsCounts bool) (errs map[string]map[int32]error) {
 	defer c.look()()
 
 	var begun []*partition
@@ -182,6 +190,8 @@ func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]in
 			continue
 		case to == nil:
 			err = c.cancel(p)
+		case keepsCounts && len(to) != len(p.target()):
+			err = &kafkaapi.Error{Code: 38, CodeName: "INVALID_REPLICATION_FACTOR"}
 		case p.move != nil:
 			c.checkReplacement(p, to)
 			p.move.foreign = false

@@ -40,6 +40,8 @@ type applying struct {
 	earlier
 	// hasSeenOthers: another tool has been moving a partition, so unknown rates may be its own.
 	hasSeenOthers bool
+	// doubts are those of the last reading, so that the apply waits only once for a list that stays in doubt.
+	doubts doubts
 	// reviewed is the finding of the last reading, if the apply has succeeded.
 	reviewed *reviewed
 	// copied are the bytes of the moves so far.
@@ -101,7 +103,7 @@ func (a *applying) private() private {
 
 // decide reads the cluster and returns all its work, or nil after an error.
 func (a *applying) decide(ctx context.Context) *work {
-	c, err := readSettled(ctx, a.kafka, a.goal, a.earlier)
+	c, err := a.readSettled(ctx)
 	if err != nil {
 		a.diags.Append(readFailure(err))
 		return nil

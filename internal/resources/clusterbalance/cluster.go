@@ -33,8 +33,6 @@ type cluster struct {
 	completion placement.Completion
 	// elects: the cluster elects leaders on request.
 	elects bool
-	// lacksLogs: a broker that is otherwise well does not report a replica, as for a moment in a new partition.
-	lacksLogs bool
 }
 
 type broker struct {
@@ -74,6 +72,8 @@ type partition struct {
 	isMoving       bool
 	// isOwn: an apply of the balance has begun its reassignment.
 	isOwn bool
+	// isUnsettled: the brokers may show replicas that it no longer has.
+	isUnsettled bool
 	// size is that of one replica, -1 if it is unknown.
 	size      int64
 	unhealthy []int32
@@ -209,7 +209,6 @@ func (c *cluster) findUnknownLoads() {
 		for _, id := range p.InSyncReplicas {
 			if b := c.brokers[id]; p.size < 0 && b != nil && b.trouble == "" {
 				b.trouble = "does not report the size of partition " + p.String()
-				c.lacksLogs = true
 			}
 		}
 	}
@@ -325,20 +324,3 @@ func (c *cluster) volumes(toEmpty []int32, size func(*broker) int64) map[int32]i
 }
 
 func haveSameSize(a, b kafkaapi.LogDir) bool { return a.TotalBytes == b.TotalBytes }
-
-// isSettled reports whether a later description shows the same replicas, and whether the brokers have created
-// the logs of new partitions.
-func (c *cluster) isSettled(later []kafkaapi.TopicDescription) bool {
-	byName := make(map[string][]kafkaapi.PartitionDescription, len(later))
-	for _, described := range later {
-		byName[described.Name] = described.Partitions
-	}
-
-	for p := range c.partitions {
-		now := byName[p.topic.Name]
-		if int(p.Partition) < len(now) && !p.isMoving && !slices.Equal(now[p.Partition].Replicas, p.Replicas) {
-			return false
-		}
-	}
-	return !c.lacksLogs
-}

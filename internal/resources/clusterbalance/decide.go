@@ -243,7 +243,7 @@ func (w *work) mayLead(p *partition, id int32) bool { return p.isHealthy(id) && 
 
 // mayChange reports whether the balance may give a partition another list or leader now.
 func (w *work) mayChange(p *partition) bool {
-	return !p.topic.isKept && !p.topic.isHidden && !p.isMoving
+	return !p.topic.isKept && !p.topic.isHidden && !p.isMoving && !p.isUnsettled
 }
 
 // isCordoned reports whether a list has a cordoned broker. Kafka rejects such a list even in another order.
@@ -270,7 +270,7 @@ func (w *work) jobs() (jobs []reassign.Job) {
 			continue
 		}
 
-		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}}
+		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}, KeepsCounts: true}
 		for _, p := range t.partitions {
 			if _, changes := w.moves[p]; changes || w.resumes(p) {
 				job.Moves, job.Optional[p.Partition] = append(job.Moves, p.moveTo(w.next(p))), w.isOptional(p)

@@ -19,6 +19,7 @@ const (
 	heldByHealth
 	heldBySize
 	heldByBrokers
+	heldByLag
 )
 
 // holdTexts follow the name of a partition.
@@ -30,6 +31,7 @@ var holdTexts = map[hold]string{
 	heldBySize:       "has an unknown size, so it could exceed max_bytes or fill a disk. Check its brokers.",
 	heldByBrokers: "has too few other brokers that accept replicas. Add, start or uncordon a broker, " +
 		"or lower the replication factor.",
+	heldByLag: "may have just been reassigned, so its replicas are not certain yet. Apply again.",
 }
 
 // lacksRack reports whether a live broker has no rack although one that stays in the cluster has.
@@ -67,6 +69,8 @@ func (w *work) holdOf(p *partition, accepting []int32) hold {
 		return heldByPermission
 	case p.isMoving:
 		return heldByMove
+	case p.isUnsettled:
+		return heldByLag
 	case !p.isOn(w.goal.toEmpty):
 		return notHeld // the planner moves it only if its replicas are healthy and its size is known
 	case w.isTooUnhealthy(p):

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
@@ -16,7 +15,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
 const keyMinInSync = "min.insync.replicas"
@@ -106,33 +104,6 @@ func readConfigs(
 		configs[described.Entity.Name] = described
 	}
 	return configs
-}
-
-const (
-	// settlePause lies between two reads that must agree, and settleReads is how many pairs are read at most.
-	settlePause = 100 * time.Millisecond
-	settleReads = 10
-)
-
-// readSettled is readCluster for an apply. Kafka removes a finished reassignment from its list a moment before all
-// brokers show the final replicas. Until then the partition seems to have more replicas, and a move would keep them.
-func readSettled(ctx context.Context, kafka Kafka, g goal, e earlier) (c *cluster, err error) {
-	reads := 0
-	err = poll.Until(ctx, settlePause, settlePause, func() (isSettled bool, err error) {
-		if c, err = readCluster(ctx, kafka, g, e); err != nil {
-			return false, err
-		}
-
-		var later []kafkaapi.TopicDescription
-		err = poll.UntilAfterPause(ctx, settlePause, settlePause, func() (_ bool, err error) {
-			later, err = kafka.AllTopics(ctx)
-			return true, err
-		})
-
-		reads++
-		return c.isSettled(later) || reads == settleReads, err
-	})
-	return c, err
 }
 
 // readFailure returns the error of a read as a diagnostic.
