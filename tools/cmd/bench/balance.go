@@ -16,16 +16,18 @@ import (
 // Names of the subjects that compare kafka_cluster_balance with the module. The size of the first two is the number
 // of partitions of a simulated cluster.
 const (
-	largeByResource = "partitions, with the resource"
-	largeByModule   = "partitions, with the module"
-	smallByResource = "small topics, with the resource"
-	smallByModule   = "small topics, with the module"
-	wideByResource  = "small topics, 50 moves per broker, with the resource"
-	wideByModule    = "small topics, 50 moves per broker, with the module"
+	largeByResource  = "partitions, with the resource"
+	largeByModule    = "partitions, with the module"
+	smallByResource  = "small topics, with the resource"
+	smallByModule    = "small topics, with the module"
+	throttledBalance = "small topics, throttled"
+	wideByResource   = "small topics, 50 moves per broker, with the resource"
+	wideByModule     = "small topics, 50 moves per broker, with the module"
 )
 
 const (
 	fiftyMoves      = "reassignment = { max_moves_per_broker = 50 }"
+	highThrottle    = "reassignment = { throttle_bytes_per_second = 104857600 }"
 	balanceResource = `resource "kafka_cluster_balance" "this" {}`
 	balanceModule   = `module "balance" { source = "./balance" }`
 )
@@ -36,6 +38,7 @@ func balanceSubjects() []subject {
 		{name: largeByModule, resources: balanceModule, balances: true, simulated: true},
 		{name: smallByResource, resources: balanceResource, balances: true, cleanUp: deleteTopics},
 		{name: smallByModule, resources: balanceModule, balances: true, cleanUp: deleteTopics},
+		{name: throttledBalance, resources: balanceResource, settings: highThrottle, balances: true, cleanUp: deleteTopics},
 		{name: wideByResource, resources: balanceResource, settings: fiftyMoves, balances: true, cleanUp: deleteTopics},
 		{name: wideByModule, resources: balanceModule, settings: fiftyMoves, balances: true, cleanUp: deleteTopics},
 	}

@@ -33,8 +33,8 @@ type course struct {
 type figure struct {
 	course  course
 	command string
-	// floor is a provider that does nothing. It is zero for subjects without a floor.
-	ours, floor sample
+	// baseline is the build of -beside, or the floor. It is zero if the subject is compared with neither.
+	ours, baseline sample
 }
 
 // step is one command of the course.
@@ -127,37 +127,37 @@ func (c course) measures(s step) bool {
 	return len(c.series.commands) == 0 || slices.Contains(c.series.commands, s.name)
 }
 
-// measure runs the steps with each provider in turn, so that both have the same conditions.
-func (c course) measure(ctx context.Context, ours, floor string) ([]figure, error) {
-	var ofFloor, ofOurs [][]sample
+// measure runs the steps with each provider in turn, so that both have the same conditions. They take turns at going
+// first, because brokers get faster with use. baseline is empty if there is nothing to compare with.
+func (c course) measure(ctx context.Context, ours, baseline string) ([]figure, error) {
+	binaries, samples := []string{ours}, map[string][][]sample{}
+	if baseline != "" {
+		binaries = append(binaries, baseline)
+	}
+
 	for range c.series.runs {
-		if c.subject.hasFloor() {
-			taken, err := c.walk(ctx, floor)
+		for _, binary := range binaries {
+			taken, err := c.walk(ctx, binary)
 			if err != nil {
 				return nil, err
 			}
-			ofFloor = append(ofFloor, taken)
+			samples[binary] = append(samples[binary], taken)
 		}
-
-		taken, err := c.walk(ctx, ours)
-		if err != nil {
-			return nil, err
-		}
-		ofOurs = append(ofOurs, taken)
+		slices.Reverse(binaries)
 	}
 
-	return c.figures(ofOurs, ofFloor), nil
+	return c.figures(samples[ours], samples[baseline]), nil
 }
 
-func (c course) figures(ofOurs, ofFloor [][]sample) (figures []figure) {
+func (c course) figures(ofOurs, ofBaseline [][]sample) (figures []figure) {
 	for i, s := range c.steps() {
 		if !c.measures(s) {
 			continue
 		}
 
 		f := figure{course: c, command: s.name, ours: median(ofOurs, i)}
-		if ofFloor != nil {
-			f.floor = median(ofFloor, i)
+		if ofBaseline != nil {
+			f.baseline = median(ofBaseline, i)
 		}
 		figures = append(figures, f)
 	}
@@ -171,6 +171,10 @@ func (c course) walk(ctx context.Context, binary string) ([]sample, error) {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(workspace) }()
+
+	if err := c.reset(ctx); err != nil {
+		return nil, err
+	}
 
 	if c.seeded() {
 		if err := c.seed(ctx, workspace); err != nil {
@@ -201,16 +205,27 @@ func (c course) walk(ctx context.Context, binary string) ([]sample, error) {
 	return results, c.cleanUp(ctx)
 }
 
+func (c course) reset(ctx context.Context) error {
+	if c.subject.reset == nil {
+		return nil
+	}
+	return c.withAdmin(func(admin *kadm.Client) error { return c.subject.reset(ctx, admin, c.size) })
+}
+
 func (c course) cleanUp(ctx context.Context) error {
 	if c.subject.cleanUp == nil {
 		return nil
 	}
+	return c.withAdmin(func(admin *kadm.Client) error { return c.subject.cleanUp(ctx, admin) })
+}
+
+func (c course) withAdmin(do func(*kadm.Client) error) error {
 	client, err := connect(c.servers)
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	return c.subject.cleanUp(ctx, kadm.NewClient(client))
+	return do(kadm.NewClient(client))
 }
 
 func (c course) workspace(binary string) (string, error) {

@@ -5,6 +5,7 @@
 // their ratio is meaningful.
 //
 //	bench -preset full|quick [-only topics,planner] [-runs n] [-write]
+//	bench -preset builds -beside path/to/terraform-provider-kafka
 //	bench [-subjects "topic configs;broker configs"] [-sizes 100,1000] [-latencies 0ms,20ms] [-parallelism 10,50] [-runs 3]
 //	      [-commands "plan, unchanged"]
 package main
@@ -16,7 +17,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +30,8 @@ type options struct {
 	tables []table
 	// write means that the tables replace those in the pages.
 	write bool
+	// beside is the absolute path of another build of the provider to compare with, or empty.
+	beside string
 }
 
 // series is a set of measurements in all combinations. Without commands, all commands are measured.
@@ -57,7 +62,7 @@ func measureAll() error {
 
 func parse(args []string) (o options, err error) {
 	set := flag.NewFlagSet("bench", flag.ContinueOnError)
-	preset := set.String("preset", "", "preset to measure: full or quick. It ignores all other flags except -only, -runs and -write")
+	preset := set.String("preset", "", "preset to measure: full, quick or builds. It ignores all other flags except -beside, -only, -runs and -write")
 	only := set.String("only", "", "tables of the preset to measure, separated by commas")
 	subjects := set.String("subjects", topicsByCount, "kinds of resources, separated by semicolons: "+strings.Join(subjectNames(), "; "))
 	commands := set.String("commands", "", "commands to measure, separated by semicolons, such as \"plan, unchanged\"")
@@ -66,12 +71,18 @@ func parse(args []string) (o options, err error) {
 	latencies := set.String("latencies", "0ms,20ms", "network latency to add to each response")
 	runs := set.Int("runs", 0, "number of measurements of each command, of which the median is used (default 3, or the number in the preset)")
 	set.BoolVar(&o.write, "write", false, "write the tables into "+strings.Join(pages, ", "))
+	set.Func("beside", "another build of terraform-provider-kafka to compare with, in place of the floor", func(path string) (err error) {
+		if o.beside, err = filepath.Abs(path); err == nil {
+			_, err = exec.LookPath(o.beside)
+		}
+		return err
+	})
 	if err = set.Parse(args); err != nil {
 		return o, err
 	}
 
-	if o.write && *preset != "full" {
-		return o, errors.New("-write needs -preset full")
+	if o.write && (*preset != "full" || o.beside != "") {
+		return o, errors.New("-write needs -preset full, without -beside")
 	}
 	if *preset != "" {
 		o.tables, err = presetTables(*preset, *only)

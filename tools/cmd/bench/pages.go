@@ -49,5 +49,5 @@ func headline(figures []figure) string {
 	return fmt.Sprintf("With the configs of %s on %d cores and %d ms of latency, a plan without changes takes %.0f s.\n"+
 		"An apply that changes all of them takes %.0f s, and %.0f s with a provider that does nothing.\n\n",
 		display.Count(plan.course.size, "topic"), runtime.NumCPU(), plan.course.latency.Milliseconds(),
-		plan.ours.Seconds, apply.ours.Seconds, apply.floor.Seconds)
+		plan.ours.Seconds, apply.ours.Seconds, apply.baseline.Seconds)
 }

@@ -55,7 +55,7 @@ func unmeasured(t *testing.T, name string) (figures []figure, format func([]figu
 	for _, c := range courses {
 		for _, command := range c.series.commands {
 			ours := sample{Seconds: float64(len(figures) + 1), Provider: providers{MiB: 50}}
-			figures = append(figures, figure{course: c, command: command, ours: ours, floor: sample{Seconds: 4}})
+			figures = append(figures, figure{course: c, command: command, ours: ours, baseline: sample{Seconds: 4}})
 		}
 	}
 	return figures, tables[0].format

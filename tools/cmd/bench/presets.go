@@ -82,11 +82,22 @@ func quick() []table {
 	return slices.DeleteFunc(all, func(t table) bool { return plannerTables[t.name] != nil })
 }
 
+// builds returns the applies to compare with another build. The first table also warms the brokers up, and the balance
+// comes before the topics that stay.
+func builds() []table {
+	return []table{
+		{name: "configs", format: withFloor, series: []series{row(100, []string{wholeTopics}, applyChanged).thrice()}},
+		{name: "balance", format: alone, series: []series{row(1000, []string{throttledBalance}, creation)}},
+		{name: "assignments", format: withFloor, series: []series{row(100, []string{layouts}, creation).thrice()}},
+		{name: "risks", format: withFloor, series: []series{row(1000, []string{checkedConfigs}, creation)}},
+	}
+}
+
 // presetTables returns the tables of a preset. only has names, separated by commas, or is empty for all.
 func presetTables(preset, only string) ([]table, error) {
-	all := map[string][]table{"full": full(), "quick": quick()}[preset]
+	all := map[string][]table{"full": full(), "quick": quick(), "builds": builds()}[preset]
 	if all == nil {
-		return nil, fmt.Errorf("-preset %s: there are full and quick", preset)
+		return nil, fmt.Errorf("-preset %s: there are full, quick and builds", preset)
 	}
 	if only == "" {
 		return all, nil

@@ -15,7 +15,7 @@ import (
 
 // run measures the tables. It writes each one at once, so that an interrupt loses little.
 func run(ctx context.Context, o options) (err error) {
-	var b bench
+	b := bench{beside: o.beside}
 	defer b.close()
 	if b.dir, err = os.MkdirTemp("", "kafka-bench-"); err != nil {
 		return err
@@ -50,6 +50,10 @@ func (b *bench) partsOf(ctx context.Context, t table) (map[string]string, error)
 	figures, err := b.figuresOf(ctx, t.series)
 	if err != nil {
 		return nil, err
+	}
+
+	if b.beside != "" {
+		return map[string]string{t.name: withOtherBuild(figures) + conditions()}, nil
 	}
 
 	parts := map[string]string{t.name: t.format(figures) + conditions()}
@@ -120,6 +124,8 @@ type bench struct {
 	// cluster is nil until a course needs real brokers.
 	cluster          *testbed.Cluster
 	ours, floor, dir string
+	// beside is the build that replaces the floor, or empty.
+	beside string
 	// made is the number of existing topics, acls that of the ACLs which no provider manages.
 	made, acls int
 }
@@ -129,6 +135,14 @@ func (b *bench) close() {
 		_ = b.cluster.Close()
 	}
 	_ = os.RemoveAll(b.dir)
+}
+
+// baseline returns the provider that a subject is compared with, or "".
+func (b *bench) baseline(s subject) string {
+	if b.beside == "" && s.hasFloor() {
+		return b.floor
+	}
+	return b.beside
 }
 
 // measure measures a course on the cluster that it needs.
@@ -141,7 +155,7 @@ func (b *bench) measure(ctx context.Context, c course) ([]figure, error) {
 		defer fake.Close()
 
 		c.servers = fake.ListenAddrs()[:3]
-		return c.measure(ctx, b.ours, b.floor)
+		return c.measure(ctx, b.ours, b.baseline(c.subject))
 	}
 
 	if err := b.prepare(ctx, c); err != nil {
@@ -152,7 +166,7 @@ func (b *bench) measure(ctx context.Context, c course) ([]figure, error) {
 		return nil, err
 	}
 	c.servers, c.loginServers = b.cluster.BootstrapServers(), loginServers
-	return c.measure(ctx, b.ours, b.floor)
+	return c.measure(ctx, b.ours, b.baseline(c.subject))
 }
 
 // prepare starts the real brokers, fills them, and sets their latency.

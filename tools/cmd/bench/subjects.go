@@ -13,20 +13,22 @@ import (
 
 // Names of subjects.
 const (
-	topicsByCount = "topic configs"
-	topicsByKey   = "topic configs, for_each"
-	brokers       = "broker configs"
-	layouts       = "assignments"
-	wholeTopics   = "topics"
-	acls          = "ACLs"
-	moreACLs      = "ACLs next to 80,000"
-	quotas        = "quotas"
-	credentials   = "SCRAM credentials"
-	consumed      = "topic configs, one group each"
-	muchConsumed  = "topic configs, ten groups each"
-	twentySets    = "topic configs, 20 sets"
-	smallCluster  = "topics on 6 brokers"
-	largeCluster  = "topics on 60 brokers"
+	topicsByCount  = "topic configs"
+	topicsByKey    = "topic configs, for_each"
+	brokers        = "broker configs"
+	layouts        = "assignments"
+	moreReplicas   = "added replicas"
+	checkedConfigs = "topic configs, all risks"
+	wholeTopics    = "topics"
+	acls           = "ACLs"
+	moreACLs       = "ACLs next to 80,000"
+	quotas         = "quotas"
+	credentials    = "SCRAM credentials"
+	consumed       = "topic configs, one group each"
+	muchConsumed   = "topic configs, ten groups each"
+	twentySets     = "topic configs, 20 sets"
+	smallCluster   = "topics on 6 brokers"
+	largeCluster   = "topics on 60 brokers"
 )
 
 // subjectNames are the names of all subjects.
@@ -62,6 +64,8 @@ type subject struct {
 	logsIn bool
 	// balances means that the configuration balances the cluster, simulated that this is one of package largecluster.
 	balances, simulated bool
+	// reset undoes the changes of an earlier run to the first topics, so that the next run does the same work.
+	reset func(ctx context.Context, admin *kadm.Client, size int) error
 	// cleanUp deletes the objects that the provider has left, so that the next run does the same work.
 	cleanUp func(context.Context, *kadm.Client) error
 }
@@ -106,6 +110,16 @@ resource "kafka_topic_assignment" "t" {
   assignment = { "0" = [(count.index + var.edition) % 3 + 1] }
 }
 `
+
+const addedReplicas = `
+resource "kafka_topic_assignment" "t" {
+  count              = var.size
+  topic              = format("bench-%05d", count.index)
+  replication_factor = 2 + var.edition
+}
+`
+
+const allRisks = `fail_on_risks = ["data_loss", "key_order", "lockout", "outage"]`
 
 // newTopic begins the names of the topics that [newTopics] creates.
 const newTopic = "new-"
@@ -158,7 +172,9 @@ func knownSubjects() []subject {
 		{name: topicsByCount, resources: byCount, needsTopics: true, own: topicConfigsOwn},
 		{name: topicsByKey, resources: byKey, needsTopics: true},
 		{name: brokers, resources: brokerConfigs, fixed: true},
-		{name: layouts, resources: assignments, needsTopics: true},
+		{name: layouts, resources: assignments, needsTopics: true, reset: resetReplicas},
+		{name: moreReplicas, resources: addedReplicas, needsTopics: true, reset: resetReplicas},
+		{name: checkedConfigs, resources: byCount, settings: allRisks, needsTopics: true, reset: resetConfigs},
 		{name: wholeTopics, resources: newTopics, cleanUp: deleteTopics},
 		{name: acls, resources: accessRules, cleanUp: deleteACLs},
 		{name: quotas, resources: userQuotas},

@@ -38,12 +38,23 @@ func withFloor(figures []figure) string {
 	var rows []string
 	for _, f := range figures {
 		comparison := " | "
-		if f.floor.Seconds > 0 {
-			comparison = fmt.Sprintf("%.1f s | %.2f", f.floor.Seconds, f.ours.Seconds/f.floor.Seconds)
+		if f.baseline.Seconds > 0 {
+			comparison = fmt.Sprintf("%.1f s | %.2f", f.baseline.Seconds, f.ours.Seconds/f.baseline.Seconds)
 		}
 		rows = append(rows, f.cells()+" | "+comparison)
 	}
 	return markdownTable(columns+" | floor | time / floor", rows)
+}
+
+// withOtherBuild compares each figure with another build of the provider.
+func withOtherBuild(figures []figure) string {
+	var rows []string
+	for _, f := range figures {
+		other := f.baseline
+		rows = append(rows, fmt.Sprintf("%s | %.1f s | %.0f MiB | %.2f | %.2f",
+			f.cells(), other.Seconds, other.Provider.MiB, f.ours.Seconds/other.Seconds, f.ours.Provider.MiB/other.Provider.MiB))
+	}
+	return markdownTable(columns+" | other time | other memory | time / other | memory / other", rows)
 }
 
 // inPairs compares every second figure with the one before it.
