@@ -286,7 +286,5 @@ func electLeadersMessage(r *sarama.ElectLeadersRequest) transport.Message[*saram
 }
 
 func (c *Client) newReassignmentsBatcher() *batching.Batcher[struct{}, reassignmentsResult] {
-	b := newBatcher(c, opListReassignments, c.listReassignments)
-	b.Workers = 1
-	return b
+	return newBatcher(c, opListReassignments, c.listReassignments)
 }

@@ -121,10 +121,22 @@ func (l *loop) wait() {
 		return
 	}
 	select {
-	case <-time.After(l.pause):
+	case <-time.After(l.nextPause()):
 	case <-l.wake:
 	}
 	l.pause = min(l.pause*3/2, lastPoll)
+}
+
+// nextPause returns the time until the next poll. One that confirms the end of a reassignment waits only for notBefore.
+func (l *loop) nextPause() time.Duration {
+	if slices.ContainsFunc(l.tasksIn(inFlight), l.hasJustArrived) {
+		return 0
+	}
+	return l.pause
+}
+
+func (l *loop) hasJustArrived(t *task) bool {
+	return t.confirmations > 0 && readError(l.states[t.Topic]) == nil
 }
 
 // runRound reads the topics of all jobs, and then takes the next step of each partition.
@@ -245,7 +257,7 @@ func (l *loop) updateTasks(j *activeJob, now time.Time) (err error) {
 		if over {
 			l.releaseSoon()
 		} else if t.stage == inFlight && t.confirmations > 0 {
-			l.pause = firstPoll // the poll that confirms it follows soon
+			l.pause = firstPoll // those that began with it may end soon
 		}
 	}
 	return err

@@ -22,7 +22,7 @@ type slots struct {
 
 // slotsOf counts reassignments in progress. One that has stalled, or has waited long for a broker, counts
 // as long as it may copy data. Otherwise it counts only for brokers that are down, so that the others do
-// not wait for them. One of another tool does not count.
+// not wait for them. One of another tool does not count, nor does one that has ended and awaits its second poll.
 func (l *loop) slotsOf(inProgress []*task) slots {
 	s := slots{
 		limit:       l.settings.MaxMovesPerBroker,
@@ -33,7 +33,7 @@ func (l *loop) slotsOf(inProgress []*task) slots {
 
 	m := l.meter.last
 	for _, t := range inProgress {
-		if t.IsForeign {
+		if t.IsForeign || t.confirmations > 0 {
 			continue
 		}
 

@@ -379,8 +379,8 @@ func ReadLimits(ctx context.Context, kafka Kafka, brokers []int32, bytesPerSecon
 }
 
 // Applies reports whether a topic has throttled replicas, and one of the brokers has a rate for them.
-func Applies(ctx context.Context, kafka Kafka, topic string, brokers []int32) bool {
-	found := readLists(ctx, kafka, []string{topic}, nil)[topic].lists
+func (t Throttled) Applies(ctx context.Context, kafka Kafka, topic string, brokers []int32) bool {
+	found := t.lists[topic].lists
 	if len(found[leader])+len(found[follower]) == 0 {
 		return false
 	}

@@ -70,7 +70,7 @@ func (p *operation) compare(ctx context.Context, s snapshot, wanted, before plac
 	c = comparison{snapshot: s, wanted: wanted, state: before, held: s.heldBefore(wanted, before), minInSync: p.MinInSync}
 	if c.minInSync == 0 && len(c.fewerReplicas(math.MaxInt)) > 0 {
 		var err error
-		if c.minInSync, err = readMinInSync(ctx, p.kafka, s.Name); errors.Is(err, kafkaapi.ErrNotAuthorized) {
+		if c.minInSync, err = p.readMinInSync(); errors.Is(err, kafkaapi.ErrNotAuthorized) {
 			c.minInSyncErr = err
 		} else if err != nil {
 			p.diags.AddError(fmt.Sprintf("Cannot check the planned replicas of topic %q", p.Topic), explain(err))
@@ -209,8 +209,8 @@ func (c comparison) involved() []int32 {
 	return union(brokers, nil)
 }
 
-func readMinInSync(ctx context.Context, kafka Kafka, topic string) (int, error) {
-	config, err := describeMinInSync(ctx, kafka, topic)
+func (p *operation) readMinInSync() (int, error) {
+	config, err := p.configs.minInSync()
 	n, _ := strconv.Atoi(config.Value)
 	return n, err
 }
@@ -231,7 +231,7 @@ func (p *operation) warnOfMinInSync(ctx context.Context, c comparison) {
 	change, err := &riskcheck.Replicas{ReplicaChange: p.replicaChange(c), PlannedMinimum: int64(c.minInSync)}, c.minInSyncErr
 	change.Request = runstate.PlanToken(ctx)
 	if err == nil && change.MovesReplicas() {
-		change.Minimum, err = describeMinInSync(ctx, p.kafka, p.Topic)
+		change.Minimum, err = p.configs.minInSync()
 	}
 	if err != nil {
 		change.NotRead = fmt.Sprintf("%s To skip this check, add %q to skip_checks.", explain(err), checkMinInSync)

@@ -143,7 +143,7 @@ func (p *operation) duration(ctx context.Context, c comparison) string {
 	switch {
 	case p.run.ThrottleUnknown:
 		return "The throttle is not known yet."
-	case configured == 0 && p.Private.Throttle == nil && throttle.Applies(ctx, p.kafka, p.Topic, copying):
+	case configured == 0 && p.Private.Throttle == nil && p.configs.throttled().Applies(ctx, p.kafka, p.Topic, copying):
 		return "The provider sets no throttle, but the topic and its brokers have one that can slow the copy."
 	case configured == 0:
 		return "There is no throttle: brokers copy as fast as they can."

@@ -13,6 +13,7 @@
 //	apply.go     the steps of an apply: cancel, wait, add partitions, reassign, elect leaders
 //	interrupted.go  the reassignments of a create that stored no state
 //	balance.go   plan and apply beside a kafka_cluster_balance of the same configuration
+//	prefetch.go  the reads of a plan that share a round trip
 //	remedies.go  the words of errors
 //	snapshot.go  a topic as brokers describe it: its reassignments, and the partitions to add
 //	checks.go    the checks that skip_checks can name

@@ -25,12 +25,13 @@ type operation struct {
 	*Part
 	Change
 	declared declaration
+	configs  topicConfigs
 	diags    diag.Diagnostics
 }
 
 // newOperation returns known = false while a value that decides on replicas is unknown.
 func (p *Part) newOperation(ctx context.Context, change Change) (o operation, known bool) {
-	o = operation{Part: p, Change: change}
+	o = operation{Part: p, Change: change, configs: newTopicConfigs(ctx, p.kafka, change.Topic)}
 	o.declared, known, o.diags = change.Config.declaration(ctx)
 	return o, known
 }
@@ -167,6 +168,8 @@ func (p *operation) review(ctx context.Context, before, wanted placement.Assignm
 	if p.kafka == nil || p.diags.HasError() {
 		return
 	}
+	defer p.prefetch(ctx, before, wanted)()
+
 	s, err := readConfirmed(ctx, p.kafka, p.Topic, before)
 	switch {
 	case errors.Is(err, kafkaapi.ErrUnknownTopic):

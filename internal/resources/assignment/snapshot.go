@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -98,11 +99,16 @@ func (s snapshot) agrees(other snapshot) bool {
 // readSnapshot reads a topic and the brokers. If the reassignments are unknown, the snapshot has the
 // rest, see isUnlisted.
 func readSnapshot(ctx context.Context, kafka Kafka, topic string) (snapshot, error) {
+	var state kafkaapi.TopicState
+	var describing sync.WaitGroup
+	describing.Go(func() { state = kafka.DescribeTopicStates(ctx, []string{topic})[0] })
 	brokers, registered, err := kafka.RegisteredBrokers(ctx)
+	describing.Wait()
+
 	if err != nil {
 		return snapshot{}, err
 	}
-	return newSnapshot(kafka.DescribeTopicStates(ctx, []string{topic})[0], brokers, registered)
+	return newSnapshot(state, brokers, registered)
 }
 
 // readForRefresh is readSnapshot for a refresh: many resources share its requests, and the result
