@@ -54,3 +54,32 @@ func TestFirstSubmissionTakesOneRoundTrip(t *testing.T) {
 		}
 	})
 }
+
+// Two topics share one slot, and each move has ended at the first poll after its submission.
+func TestEndedMoveDelaysNeitherTheNextOneNorItsConfirmation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &scripted{dirs: volumes(func() int64 { return 1000 }, 100)}
+		var polls []time.Time
+		kafka.listing = func(int) error { polls = append(polls, time.Now()); return nil }
+		kafka.at = func(topic string, _ int) kafkaapi.TopicState {
+			state := rest(1, 2)
+			for _, sent := range kafka.submitted {
+				if sent[topic] != nil {
+					state = rest(1, 3)
+				}
+			}
+			state.Name = topic
+			return state
+		}
+
+		jobs := []Job{{Topic: "a", Moves: swap(), AnyDisk: true}, {Topic: "b", Moves: swap(), AnyDisk: true}}
+		for _, started := range New(kafka, Settings{MaxMovesPerBroker: 1}).Start(t.Context(), jobs...) {
+			if outcome, err := started.Wait(); err != nil || len(outcome.Done) != 1 {
+				t.Fatalf("%+v, %v", outcome, err)
+			}
+		}
+		if len(kafka.submitted) != 2 || len(polls) != 4 || polls[3].Sub(polls[2]) != gatherTime {
+			t.Errorf("%d submissions, and polls at %v", len(kafka.submitted), polls)
+		}
+	})
+}
