@@ -285,7 +285,7 @@ func (l *loop) updateDetached(now time.Time) {
 		t.judgeStall(now, l.meter.last, l.settings)
 
 		position := positionOf(state, t.Partition, t.To)
-		if position == arrived {
+		if !l.isMoving(t) { // a broker that lags still shows the former replicas
 			l.noteDeparture(t.Removing(), now)
 		}
 		if position != moving {

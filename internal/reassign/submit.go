@@ -105,7 +105,9 @@ func (l *loop) checkAgain(round context.Context, batch []*task, f facts) ([]*tas
 			unchanged = append(unchanged, t)
 		}
 	}
-	return l.newAdmission(f).admit(unchanged, time.Now()), f
+
+	// A partition with a new leader needs a slot of that broker.
+	return l.slotsOf(l.inProgress()).take(l.newAdmission(f).admit(unchanged, time.Now())), f
 }
 
 // isUndisturbed reports whether the last poll shows that no other tool is moving the partition to other

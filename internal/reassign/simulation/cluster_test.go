@@ -341,10 +341,10 @@ func (c *cluster) endMove(p *partition, gone []int32) {
 	p.adding, p.removing, p.move = nil, nil, nil
 }
 
-// hasJustLost reports whether another tool has removed a replica since the last poll. Kafka has no conditional
+// hasJustLost reports whether another tool has removed a replica too late for the last poll. Kafka has no conditional
 // submission, so a list that keeps this replica makes a copy that no client has foreseen.
-func (p *partition) hasJustLost(id int32) bool {
-	return slices.Contains(p.taken, id) && time.Since(p.meddled) <= pollAge
+func (c *cluster) hasJustLost(p *partition, ids ...int32) bool {
+	return placement.HasAny(p.taken, ids) && time.Since(p.meddled) <= pollAge+c.lag
 }
 
 // beginForeignMove accepts a reassignment of another tool.

@@ -91,7 +91,7 @@ func (c *cluster) checkSpace(begun *partition) {
 	for _, id := range begun.adding {
 		b := c.brokers[id]
 		switch isReshuffled := len(b.volumes()) > 1 && time.Since(b.reshuffled) <= readAge; {
-		case begun.hasJustLost(id):
+		case c.hasJustLost(begun, id):
 		case b.reportedTo != c.apply:
 			c.counts["copies to a broker that never reported"]++
 			c.apply.unread = append(c.apply.unread, id)

@@ -198,7 +198,7 @@ func (c *cluster) reassign(replicas map[string]map[int32][]int32, keepsCounts bo
 		default:
 			c.checkHealth(p, to)
 			c.checkMoveOfBalance(p, to)
-			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0 && !slices.ContainsFunc(to, p.hasJustLost)
+			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0 && !c.hasJustLost(p, to...)
 			c.beginMove(p, to, &move{began: time.Now(), throttled: isThrottled, known: c.apply, byBalance: c.apply.review != nil})
 			begun = append(begun, p)
 		}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package reassign
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+)
+
+// The two moves need different brokers, until broker 0 becomes the leader of both during a slow reading.
+func TestSlowReadingCountsTheSlotsAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+
+		from := map[string][]int32{"a": {1, 0}, "b": {2, 0}}
+		kafka := &scripted{answer: func(context.Context, map[int32][]int32) map[int32]error { stop(); return nil }}
+		kafka.at = func(topic string, reading int) kafkaapi.TopicState {
+			state := assignmentOf(from[topic], from[topic], from[topic][min(reading-1, 1)], nil)
+			state.Name = topic
+			return state
+		}
+		kafka.dirs = func(_ context.Context, id int32) kafkaapi.BrokerLogDirs {
+			<-time.After(2 * maxReadAge)
+			return kafkaapi.BrokerLogDirs{Broker: id, Err: kafkaapi.ErrNotAuthorized}
+		}
+
+		for _, started := range New(kafka, Settings{MaxMovesPerBroker: 1}).Start(ctx,
+			Job{Topic: "a", Moves: []Move{{From: from["a"], To: []int32{1, 0, 3}}}},
+			Job{Topic: "b", Moves: []Move{{From: from["b"], To: []int32{2, 0, 4}}}},
+		) {
+			_, _ = started.Wait() // the first submission interrupts them
+		}
+		if len(kafka.submitted) != 1 || len(kafka.submitted[0]) != 1 {
+			t.Errorf("The submissions are %v", kafka.submitted)
+		}
+	})
+}
+
+func TestDetachedMoveFreesSpaceBeforeBrokersShowItsEnd(t *testing.T) {
+	l := newLoop(New(&scripted{}, Settings{}))
+	l.detached = newActiveJob(t.Context(), Job{Topic: "orders", Moves: swap()}).tasks
+	l.detached[0].submitted(time.Now())
+	l.states = map[string]kafkaapi.TopicState{"orders": rest(1, 3, 2)}
+
+	if l.updateDetached(time.Now()); l.lastDeparture[2].IsZero() {
+		t.Error("Copies to broker 2 do not wait for the space of its replica")
+	}
+}
