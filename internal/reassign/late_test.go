@@ -51,3 +51,21 @@ func TestDetachedMoveFreesSpaceBeforeBrokersShowItsEnd(t *testing.T) {
 		t.Error("Copies to broker 2 do not wait for the space of its replica")
 	}
 }
+
+// Silent brokers have delayed the first measurement beyond the stall timeout.
+func TestOneLateMeasurementIsNoStall(t *testing.T) {
+	settings, start := Settings{StallTimeout: time.Minute}, time.Now()
+	moving := newActiveJob(t.Context(), Job{Topic: "orders", Moves: swap()}).tasks[0]
+	moving.seen = flight().Partition(0)
+	moving.submitted(start)
+
+	var m measurement
+	m.sizes = map[kafkaapi.Replica]int64{moving.on(1): 100, moving.on(3): 50}
+	for i, hasStalled := range []bool{false, true} {
+		m.at = start.Add(time.Duration(2+2*i) * time.Minute)
+		moving.watch.measure(moving, m)
+		if moving.judgeStall(m.at, m, settings); (moving.stalled != "") != hasStalled || moving.mayCopy(m, settings) == hasStalled {
+			t.Errorf("After measurement %d, the stall is %q", i+1, moving.stalled)
+		}
+	}
+}

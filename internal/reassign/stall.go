@@ -56,7 +56,7 @@ type stallWatch struct {
 	missing int64
 	// recent are the measurements of the last half of the stall timeout, oldest first, and at least one.
 	recent []sample
-	// falling: the last measurement found fewer bytes missing than the one before.
+	// falling: the last measurement found fewer bytes missing than the one before, or was the first and found some copied.
 	falling bool
 	// lastCopied is when the new replicas last grew, or a silent broker may have hidden that.
 	lastCopied time.Time
@@ -128,10 +128,13 @@ func (w *stallWatch) measure(t *task, m measurement) {
 	if copies {
 		w.lastCopied, w.falling = m.at, s.missing < w.missing
 	}
+	if !w.last.known && s.copied > 0 { // silent brokers can delay the first measurement, and one alone shows no stall
+		w.lastCopied, w.falling = m.at, true
+	}
 	w.last, w.missing = s, s.missing
 
 	switch {
-	case w.falling && !slices.ContainsFunc(w.recent, func(r sample) bool { return r.missing <= s.missing }):
+	case copies && w.falling && !slices.ContainsFunc(w.recent, func(r sample) bool { return r.missing <= s.missing }):
 		w.progress(m.at)
 	case !w.atProgress.known, waited && w.downReason == "":
 		w.atProgress, w.recent = s, nil
