@@ -90,6 +90,8 @@ type apply struct {
 	interruptAfter time.Duration
 	began          time.Time
 	ended          bool
+	// cancelled is when it last requested a cancellation.
+	cancelled time.Time
 	// writes counts the changes that it has requested.
 	writes int
 	// unread are the brokers that got a copy although they have never reported their space to it.
@@ -146,7 +148,7 @@ func simulate(d dice) *cluster {
 			// Only one topic changes, and the next apply knows its copies from Kafka's list alone.
 			a.detached[resources[0].topic] = true
 			c.run(new(a), resources[:1])
-			time.Sleep(d.seconds(2, 20))
+			c.pauseBetweenApplies(d.seconds(2, 20))
 
 			a.detached = map[string]bool{resources[len(resources)-1].topic: d.oneIn(2)}
 			c.run(new(a), resources[1:])
@@ -158,7 +160,7 @@ func simulate(d dice) *cluster {
 			a.settings.ThrottleBytesPerSecond *= oneOf[int64](d, 1, 2)
 		}
 
-		time.Sleep(d.seconds(2, 90))
+		c.pauseBetweenApplies(d.seconds(2, 90))
 		switch r := oneOf(d, resources...); d.IntN(3) {
 		case 0:
 			r.wanted[d.IntN(len(r.wanted))] = d.list(c, 1+d.IntN(3))
@@ -330,7 +332,7 @@ func (c *cluster) checkOutcome(job reassign.Job, outcome reassign.Outcome, err e
 		}
 	case errors.Is(err, context.Canceled):
 		c.counts["interrupts"]++
-	case errors.Is(err, context.DeadlineExceeded):
+	case errors.Is(err, context.DeadlineExceeded) && !c.wasCatchingUp():
 		for _, number := range slices.Concat(outcome.InFlight, outcome.Waiting) {
 			if p := c.topics[job.Topic][number]; p.move == nil || !p.move.foreign { // it waits for another tool until its timeout
 				c.violate("an apply ends", fmt.Sprintf("it still waits for %s", p))

@@ -236,7 +236,7 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 
 	switch {
 	case time.Since(a.began) >= applyTimeout && slices.ContainsFunc(c.partitions, c.isSlowlyEmptiedByOthers):
-	case time.Since(a.began) >= applyTimeout && c.catchesUpAtTheRateOfOthers():
+	case time.Since(a.began) >= applyTimeout && c.wasCatchingUp():
 	case time.Since(a.began) >= applyTimeout:
 		c.violate("an apply ends", failure)
 	case a.isOverfilled:
@@ -264,15 +264,6 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 // outruns its producers. Such a copy has not stalled, so the apply waits for it until its timeout.
 func (c *cluster) isSlowlyEmptiedByOthers(p *partition) bool {
 	return p.move != nil && p.move.foreign && !c.isOptional(p) && p.move.rate > p.written
-}
-
-// catchesUpAtTheRateOfOthers reports whether a copy of the apply gains every second, while another tool has set a low rate.
-func (c *cluster) catchesUpAtTheRateOfOthers() bool {
-	hasRate := func(p *partition) bool { return p.move != nil && p.move.rate > 0 }
-	gains := func(p *partition) bool {
-		return p.move != nil && p.move.known == c.apply && time.Since(p.move.notCloser) > measureAge
-	}
-	return slices.ContainsFunc(c.partitions, hasRate) && slices.ContainsFunc(c.partitions, gains)
 }
 
 // sharesVolume reports whether a broker has several directories on one volume.

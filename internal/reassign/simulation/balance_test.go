@@ -92,7 +92,7 @@ func simulateBalance(t *testing.T, d dice) *cluster {
 		o.editGoal()
 		o.runWithSurprises()
 
-		time.Sleep(d.seconds(2, 90))
+		o.pauseBetweenApplies(d.seconds(2, 90))
 		if d.oneIn(2) {
 			o.change(func() { o.surprise(d) })
 			time.Sleep(d.seconds(10, 20))

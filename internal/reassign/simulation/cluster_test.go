@@ -127,6 +127,8 @@ type move struct {
 	// missing last did not fall.
 	missing         int64
 	idle, notCloser time.Time
+	// closer is when missing last fell.
+	closer time.Time
 }
 
 // wasListed reports whether an apply can know of the reassignment when it starts a copy.
@@ -219,6 +221,8 @@ func (c *cluster) replicate(p *partition) {
 		}
 		if !received || missing >= m.missing {
 			m.notCloser = c.now
+		} else {
+			m.closer = c.now
 		}
 		m.missing = missing
 	}

@@ -196,7 +196,7 @@ func (c *cluster) roomToCome(id int32, v *volume) (bytes int64) {
 // brokers have room for everything that they get.
 func (c *cluster) isLeaving(p *partition, id int32) bool {
 	if p.move != nil {
-		return p.move.known == c.apply && slices.Contains(p.removing, id)
+		return p.move.known == c.apply && slices.Contains(p.removing, id) && !slices.ContainsFunc(p.adding, c.isDown)
 	}
 
 	wanted := c.apply.wanted[p]

@@ -70,6 +70,9 @@ func emptyingWithLag(t *testing.T, replicas []int32) (*operator, *partition) {
 	return o, c.addPartition("topic-0", 0, replicas, mib)
 }
 
+// pauseBetweenApplies waits at least until all brokers show the throttled replicas of the last apply.
+func (c *cluster) pauseBetweenApplies(d time.Duration) { time.Sleep(max(d, c.lag)) }
+
 // endMoveOfOthers lets another tool replace, add or remove a replica, and returns when Kafka has completed that.
 func (c *cluster) endMoveOfOthers(d dice) {
 	unlock := c.look()
@@ -77,9 +80,10 @@ func (c *cluster) endMoveOfOthers(d dice) {
 	to := d.list(c, min(max(len(p.replicas)+oneOf(d, 0, 0, -1, 1), 1), 3))
 	lacksRoom := func(id int32) bool { return c.brokers[id].leastFree() < 2*p.size }
 	isPossible := p.move == nil && len(c.unwellBrokers())+len(c.downBrokers()) == 0 && !slices.ContainsFunc(to, lacksRoom)
+	onlyReorders := len(to) == len(p.replicas) && len(placement.Added(p.replicas, to)) == 0
 	unlock()
 
-	if isPossible {
+	if isPossible && !onlyReorders {
 		c.completeForeignMove(p, to, d.seconds(0, 5))
 	}
 }

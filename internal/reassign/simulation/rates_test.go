@@ -124,6 +124,9 @@ func (c *cluster) checkEndedMoves() {
 	if c.apply == nil || c.apply.ended || c.hasFaults || c.meddled {
 		return
 	}
+	if c.now.Sub(c.apply.cancelled) <= 3*c.lag {
+		return // the apply first waits until brokers show the cancellation, and then the former order
+	}
 
 	for _, p := range c.partitions {
 		if p.move != nil || p.endedIn != c.apply || c.now.Sub(p.ended) <= listedTime+c.lag {

@@ -189,7 +189,7 @@ func (c *cluster) reassign(replicas map[string]map[int32][]int32, keepsCounts bo
 		case !isSent:
 			continue
 		case to == nil:
-			err = c.cancel(p)
+			err, c.apply.cancelled = c.cancel(p), time.Now()
 		case keepsCounts && len(to) != len(p.target()):
 			err = &kafkaapi.Error{Code: 38, CodeName: "INVALID_REPLICATION_FACTOR"}
 		case p.move != nil:
