@@ -42,8 +42,12 @@ func (l *loop) readFacts(ctx context.Context, brokers map[int32]bool, listed Lis
 	var registered []kafkaapi.Broker
 	var listing sync.WaitGroup
 	listing.Go(func() { registered = registeredBrokers(ctx, l.kafka) })
+	start := time.Now()
 	responses := l.dirs.read(ctx, brokers, kafkaapi.EveryReplica())
 	listing.Wait()
+	if time.Since(start) > maxReadAge && ctx.Err() == nil { // the broker that was slow may be down by now
+		registered = registeredBrokers(ctx, l.kafka)
+	}
 
 	f := facts{
 		LogDirs: LogDirsOf(responses),
@@ -151,7 +155,7 @@ func (a *admission) admit(tasks []*task, now time.Time) (admitted []*task) {
 			a.pause = firstPoll // the next task of its queue can follow
 		}
 	}
-	return admitted
+	return a.sendersFirst(admitted)
 }
 
 // hold is the memory of a waiting task that could start but for the state of the cluster.

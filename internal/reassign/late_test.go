@@ -69,3 +69,29 @@ func TestOneLateMeasurementIsNoStall(t *testing.T) {
 		}
 	}
 }
+
+// fencedLater is a cluster whose broker 3 is down from some time on.
+type fencedLater struct {
+	*scripted
+	from time.Time
+}
+
+func (f fencedLater) RegisteredBrokers(context.Context) (all []kafkaapi.Broker, complete bool, err error) {
+	return []kafkaapi.Broker{{ID: 1}, {ID: 3, Fenced: time.Now().After(f.from)}}, true, nil
+}
+
+func TestSlowReadingListsTheBrokersAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := fencedLater{&scripted{}, time.Now().Add(maxReadAge)}
+		kafka.dirs = func(_ context.Context, id int32) kafkaapi.BrokerLogDirs {
+			<-time.After(2 * maxReadAge)
+			return kafkaapi.BrokerLogDirs{Broker: id}
+		}
+		l := newLoop(New(kafka, Settings{}))
+		l.dirs = newDirReader(t.Context(), kafka)
+
+		if alive := l.readFacts(t.Context(), map[int32]bool{1: true}, nil).alive; !alive[1] || alive[3] {
+			t.Errorf("The live brokers are %v", alive)
+		}
+	})
+}

@@ -173,6 +173,25 @@ func (a *admission) sendsBefore(broker int32, t *task) bool {
 	return slices.ContainsFunc(a.inFlight, isAhead) || slices.ContainsFunc(a.waiting, isAhead)
 }
 
+// sendersFirst returns the tasks without the copies above the limit to a broker that another of them takes a replica
+// off. Those wait for that space as if the other move had begun a moment earlier.
+func (a *admission) sendersFirst(tasks []*task) []*task {
+	starting := slices.Clone(tasks)
+	for _, t := range tasks {
+		getsRoom := func(id int32) bool {
+			if len(a.queues[id]) == 0 {
+				return false // all its copies stay below the limit
+			}
+			space, _ := a.gate.judge(id, UpToLimit, max(t.size, 0))
+			return space == spaceLacks && slices.ContainsFunc(starting, func(other *task) bool { return slices.Contains(other.Removing(), id) })
+		}
+		if !a.isMoving(t) && slices.ContainsFunc(t.needsSpaceOn(), getsRoom) {
+			starting = slices.DeleteFunc(starting, func(other *task) bool { return other == t })
+		}
+	}
+	return starting
+}
+
 // isBusy reports whether a broker gets a copy of this apply that makes progress.
 func (a *admission) isBusy(broker int32) bool {
 	return slices.ContainsFunc(a.inFlight, func(t *task) bool { return t.isCopyingTo(broker) })

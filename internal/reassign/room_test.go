@@ -248,3 +248,21 @@ func TestCopiesStartTogetherOnlyIfAllFit(t *testing.T) {
 		})
 	}
 }
+
+// Both copies pass the limit. The second one frees space for the first, and in a circle one of them must still start.
+func TestCopyAboveTheLimitWaitsForASenderOfItsBatch(t *testing.T) {
+	var responses []kafkaapi.BrokerLogDirs
+	for id := range int32(4) {
+		responses = append(responses, kafkaapi.BrokerLogDirs{Broker: id, Dirs: []kafkaapi.LogDir{{TotalBytes: 1000, UsableBytes: 120}}})
+	}
+
+	for _, to := range []int32{3, 1} {
+		tasks := []*task{{Move: Move{From: []int32{1}, To: []int32{2}}, size: 50}, {Move: Move{From: []int32{2}, To: []int32{to}}, size: 60}}
+		a := admission{loop: &loop{}, gate: newGate(LogDirsOf(responses), nil)}
+		a.queues = newQueues(a.gate, tasks)
+
+		if starting := a.sendersFirst(tasks); len(starting) != 1 || starting[0] != tasks[1] {
+			t.Errorf("With a second copy to broker %d, %d start", to, len(starting))
+		}
+	}
+}
