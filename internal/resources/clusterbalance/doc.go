@@ -7,9 +7,11 @@
 //	schema.go      the attributes, and the goal that they declare
 //	kafka.go       the requests that it sends
 //	read.go        reads the cluster
+//	settle.go      reads it again while brokers may show outdated replicas
 //	cluster.go     the facts of one reading: brokers, partitions, sizes and health
 //	decide.go      the moves, elections and throttles that are pending
 //	space.go       the moves that fit on the disks
+//	progress.go    drops the copies that later applies could undo
 //	disks.go       the texts about disks
 //	purposes.go    the reason for each copy
 //	running.go     the reassignments in progress: its own, those of other tools, and those to cancel
