@@ -249,14 +249,15 @@ func (c *cluster) checkStall(p *partition, reason string) {
 	}
 }
 
-// wasCatchingUp reports whether a copy of the apply gained every second until the timeout. A low rate can make it that
-// slow, and the apply must not give it up.
+// wasCatchingUp reports whether a copy that the apply waits for gained every second until the timeout. A low rate can
+// make it that slow, and the apply must not give it up.
 func (c *cluster) wasCatchingUp() bool {
 	timeout := c.apply.began.Add(applyTimeout)
-	gained := func(m *move) bool {
-		return m != nil && m.known == c.apply && timeout.Sub(m.notCloser) > measureAge && timeout.Sub(m.closer) < measureAge
+	gained := func(p *partition, m *move) bool {
+		isAwaited := m != nil && (m.known == c.apply || c.apply.review != nil && !c.isOptional(p))
+		return isAwaited && timeout.Sub(m.notCloser) > measureAge && timeout.Sub(m.closer) < measureAge
 	}
-	return slices.ContainsFunc(c.partitions, func(p *partition) bool { return gained(p.move) || gained(p.cancelled) })
+	return slices.ContainsFunc(c.partitions, func(p *partition) bool { return gained(p, p.move) || gained(p, p.cancelled) })
 }
 
 // checkEnd judges the cluster after the last apply. In a calm one, it must have succeeded.
