@@ -46,6 +46,8 @@ type applying struct {
 	reviewed *reviewed
 	// copied are the bytes of the moves so far.
 	copied int64
+	// keepsRacks: a round has left all partitions on as many racks, so the plan may not have announced fewer.
+	keepsRacks bool
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
 	cutBy string
 	// traffic is read once, before the first copy.
@@ -128,6 +130,12 @@ func (a *applying) nextPart(w *work) *work {
 		a.cutBy = a.bound.exceededText()
 		return nil
 	}
+
+	if a.keepsRacks && w.preview.FewerRacks > 0 {
+		a.cutBy = "The next moves leave partitions on fewer racks, which a plan has to show first."
+		return nil
+	}
+	a.keepsRacks = w.preview.FewerRacks == 0
 
 	part, reason, err := a.bound.cut(w)
 	if err != nil {

@@ -57,3 +57,16 @@ func TestPlanSaysWhatLimitsTheApply(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnApplyThatBeginsWithFewerRacksGoesOnWithThem(t *testing.T) {
+	d := onBrokers(3, 1, []int32{1, 3})
+	d.racks = map[int32]string{1: "a", 2: "a", 3: "b"}
+	keeps, loses := d.decide(t, emptying(1)), d.decide(t, emptying(3))
+
+	for first, goesOn := range map[*work]bool{keeps: false, loses: true} {
+		a := applying{goal: defaults()}
+		if a.nextPart(first) == nil || (a.nextPart(loses) != nil) != goesOn {
+			t.Errorf("After a round with %d partitions on fewer racks, the apply says %q", first.preview.FewerRacks, a.cutBy)
+		}
+	}
+}
