@@ -16,7 +16,7 @@ import (
 func TestBalanceKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, simulateBalance, "submissions", "elections", "interrupts", "copies above 90 %", "bounded applies",
 		"applies after a broker joined", "moves while a broker is not well", "throttles of another tool", "cancellations",
-		"ways out", "empty plans")
+		"ways out", "empty plans", "moves that end just before an apply")
 }
 
 // goal is the configuration of kafka_cluster_balance.
@@ -67,11 +67,13 @@ type operator struct {
 	onInterruption reassign.Interruption
 	// goal is the configuration, applied the goal in state.
 	goal, applied goal
+	// lastApplies counts the applies with copies, from the first one that has not lowered the measure.
+	lastApplies int
 }
 
-// simulateBalance runs a few applies while the goal and the cluster change. Then it applies until the plan is empty.
-func simulateBalance(t *testing.T, d dice) *cluster {
-	o := &operator{cluster: newUnevenCluster(d), dice: d, t: t, terraform: acctest.New(t, acctest.Values{})}
+func newOperator(t *testing.T, d dice, c *cluster) *operator {
+	t.Helper()
+	o := &operator{cluster: c, dice: d, t: t, terraform: acctest.New(t, acctest.Values{})}
 	o.terraform.NewServer = func() acctest.Server { return newServer(o.cluster, o.settings) }
 	o.resource = o.terraform.Resource("kafka_cluster_balance")
 	o.onInterruption = oneOf(d, reassign.Continue, reassign.Continue, reassign.Cancel)
@@ -80,12 +82,17 @@ func simulateBalance(t *testing.T, d dice) *cluster {
 		MaxMovesPerBroker:      oneOf(d, 1, 2, 5),
 		StallTimeout:           d.seconds(40, 120),
 	}
+	return o
+}
 
+// simulateBalance runs a few applies while the goal and the cluster change. Then it applies until the plan is empty.
+func simulateBalance(t *testing.T, d dice) *cluster {
+	o := newOperator(t, d, newUnevenCluster(d))
 	for range 1 + d.IntN(3) {
 		o.editGoal()
 		o.runWithSurprises()
 
-		time.Sleep(d.seconds(2, 90))
+		o.pauseBetweenApplies(d.seconds(2, 90))
 		if d.oneIn(2) {
 			o.change(func() { o.surprise(d) })
 			time.Sleep(d.seconds(10, 20))
@@ -128,6 +135,11 @@ func (o *operator) runWithSurprises() {
 		r.isUnchanged, r.isDrift = false, false
 		o.change(func() { o.surprise(o.dice) })
 		time.Sleep(o.seconds(10, 20))
+	}
+
+	if o.oneIn(4) {
+		r.isUnchanged, r.isDrift = false, false
+		o.endMoveOfOthers(o.dice)
 	}
 
 	interruptAfter := time.Duration(0)
@@ -183,7 +195,7 @@ func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.
 	o.endBalance(said)
 
 	if r.isSteady && len(said) == 0 {
-		time.Sleep(2 * time.Second)
+		time.Sleep(2*time.Second + o.lag) // until then, a broker can show a throttle that the apply has removed
 		stored := o.resource.Raw()
 		if next, _ := o.plan(); next.Action != acctest.NoOp {
 			o.fail("a warning names what is left", next.Diagnostics)

@@ -27,6 +27,8 @@ type cluster struct {
 	partitions []*partition
 	configs    map[kafkaapi.Entity]*history[map[string]string]
 	awaited    kafkaapi.Awaited
+	// guardsCounts: the controller rejects another number of replicas on request, as since Kafka 4.1.
+	guardsCounts bool
 	// speed is how many bytes a replica copies in a second without a throttle.
 	speed int64
 	// deletions are the removed logs that still take space, oldest first. deleteDelay is file.delete.delay.ms.
@@ -125,6 +127,8 @@ type move struct {
 	// missing last did not fall.
 	missing         int64
 	idle, notCloser time.Time
+	// closer is when missing last fell.
+	closer time.Time
 }
 
 // wasListed reports whether an apply can know of the reassignment when it starts a copy.
@@ -217,6 +221,8 @@ func (c *cluster) replicate(p *partition) {
 		}
 		if !received || missing >= m.missing {
 			m.notCloser = c.now
+		} else {
+			m.closer = c.now
 		}
 		m.missing = missing
 	}
@@ -339,10 +345,10 @@ func (c *cluster) endMove(p *partition, gone []int32) {
 	p.adding, p.removing, p.move = nil, nil, nil
 }
 
-// hasJustLost reports whether another tool has removed a replica since the last poll. Kafka has no conditional
+// hasJustLost reports whether another tool has removed a replica too late for the last poll. Kafka has no conditional
 // submission, so a list that keeps this replica makes a copy that no client has foreseen.
-func (p *partition) hasJustLost(id int32) bool {
-	return slices.Contains(p.taken, id) && time.Since(p.meddled) <= pollAge
+func (c *cluster) hasJustLost(p *partition, ids ...int32) bool {
+	return placement.HasAny(p.taken, ids) && time.Since(p.meddled) <= pollAge+c.lag
 }
 
 // beginForeignMove accepts a reassignment of another tool.

@@ -91,7 +91,7 @@ func (c *cluster) checkSpace(begun *partition) {
 	for _, id := range begun.adding {
 		b := c.brokers[id]
 		switch isReshuffled := len(b.volumes()) > 1 && time.Since(b.reshuffled) <= readAge; {
-		case begun.hasJustLost(id):
+		case c.hasJustLost(begun, id):
 		case b.reportedTo != c.apply:
 			c.counts["copies to a broker that never reported"]++
 			c.apply.unread = append(c.apply.unread, id)
@@ -196,7 +196,7 @@ func (c *cluster) roomToCome(id int32, v *volume) (bytes int64) {
 // brokers have room for everything that they get.
 func (c *cluster) isLeaving(p *partition, id int32) bool {
 	if p.move != nil {
-		return p.move.known == c.apply && slices.Contains(p.removing, id)
+		return p.move.known == c.apply && slices.Contains(p.removing, id) && !slices.ContainsFunc(p.adding, c.isDown)
 	}
 
 	wanted := c.apply.wanted[p]

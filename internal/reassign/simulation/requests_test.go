@@ -170,7 +170,15 @@ func (c *cluster) describeDir(id int32, d *directory, of kafkaapi.TopicPartition
 	return dir
 }
 
-func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]int32) (errs map[string]map[int32]error) {
+func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {
+	return c.reassign(replicas, false)
+}
+
+func (c *cluster) ReassignKeepingCounts(_ context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error {
+	return c.reassign(replicas, c.guardsCounts)
+}
+
+func (c *cluster) reassign(replicas map[string]map[int32][]int32, keepsCounts bool) (errs map[string]map[int32]error) {
 	defer c.look()()
 
 	var begun []*partition
@@ -181,14 +189,16 @@ func (c *cluster) Reassign(_ context.Context, replicas map[string]map[int32][]in
 		case !isSent:
 			continue
 		case to == nil:
-			err = c.cancel(p)
+			err, c.apply.cancelled = c.cancel(p), time.Now()
+		case keepsCounts && len(to) != len(p.target()):
+			err = &kafkaapi.Error{Code: 38, CodeName: "INVALID_REPLICATION_FACTOR"}
 		case p.move != nil:
 			c.checkReplacement(p, to)
 			p.move.foreign = false
 		default:
 			c.checkHealth(p, to)
 			c.checkMoveOfBalance(p, to)
-			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0 && !slices.ContainsFunc(to, p.hasJustLost)
+			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0 && !c.hasJustLost(p, to...)
 			c.beginMove(p, to, &move{began: time.Now(), throttled: isThrottled, known: c.apply, byBalance: c.apply.review != nil})
 			begun = append(begun, p)
 		}

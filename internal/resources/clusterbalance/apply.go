@@ -40,10 +40,14 @@ type applying struct {
 	earlier
 	// hasSeenOthers: another tool has been moving a partition, so unknown rates may be its own.
 	hasSeenOthers bool
+	// doubts are those of the last reading, so that the apply waits only once for a list that stays in doubt.
+	doubts doubts
 	// reviewed is the finding of the last reading, if the apply has succeeded.
 	reviewed *reviewed
 	// copied are the bytes of the moves so far.
 	copied int64
+	// keepsRacks: a round has left all partitions on as many racks, so the plan may not have announced fewer.
+	keepsRacks bool
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
 	cutBy string
 	// traffic is read once, before the first copy.
@@ -101,7 +105,7 @@ func (a *applying) private() private {
 
 // decide reads the cluster and returns all its work, or nil after an error.
 func (a *applying) decide(ctx context.Context) *work {
-	c, err := readSettled(ctx, a.kafka, a.goal, a.earlier)
+	c, err := a.readSettled(ctx)
 	if err != nil {
 		a.diags.Append(readFailure(err))
 		return nil
@@ -126,6 +130,12 @@ func (a *applying) nextPart(w *work) *work {
 		a.cutBy = a.bound.exceededText()
 		return nil
 	}
+
+	if a.keepsRacks && w.preview.FewerRacks > 0 {
+		a.cutBy = "The next moves leave partitions on fewer racks, which a plan has to show first."
+		return nil
+	}
+	a.keepsRacks = w.preview.FewerRacks == 0
 
 	part, reason, err := a.bound.cut(w)
 	if err != nil {
