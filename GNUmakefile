@@ -18,10 +18,10 @@ PARALLEL ?= 4
 # RACE=0 runs tests without the race detector, which is faster.
 RACE ?= 1
 
-# Below these numbers a full run fails; a run that was narrowed is not held to them.
+# Below these numbers a full run fails; a run that was narrowed or has another Kafka is not held to them.
 MINIMUM := test/minimum.json
 narrowed := $(or $(RUN),$(filter-out ./...,$(PKG)))
-minimum  = $(if $(narrowed),,-minimum $(MINIMUM) -require $(1))
+minimum  = $(if $(narrowed)$(TESTBED_KAFKA_VERSION),,-minimum $(MINIMUM) -require $(1))
 
 # Terraform reads its CLI configuration from an empty file unless the variable names an existing
 # one: a developer's dev_overrides stay out, and a path to a missing file makes every command print
@@ -174,7 +174,7 @@ vuln: have-go ## Look for known vulnerabilities that the code reaches
 
 .PHONY: test test-all
 test: short := -short
-test: ## Unit and acceptance tests without the slow ones
+test: ## Unit and acceptance tests without the slow ones (on another Kafka: TESTBED_KAFKA_VERSION=3.7.2 or 3.9.2-zookeeper)
 test-all: ## All tests, also those that start other versions of Kafka or stop brokers, with the race detector
 test-all: $(BIN)/conftest/bin/conftest
 test test-all: have-test-tools $(EMPTY_TFRC) $(BIN)/testreport $(BIN)/testbed

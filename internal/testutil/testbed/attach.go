@@ -19,7 +19,7 @@ import (
 const (
 	EnvBootstrapServers = "TESTBED_BOOTSTRAP_SERVERS" // host:port, comma-separated
 	EnvDir              = "TESTBED_DIR"               // the directory of the cluster, which has the logs
-	EnvVersion          = "TESTBED_KAFKA_VERSION"     // the Kafka version of the brokers
+	EnvVersion          = "TESTBED_KAFKA_VERSION"     // such as 3.7.2 or 3.9.2-zookeeper, see [Selected]
 )
 
 // Environment returns the variables that describe this cluster, as NAME=value.
@@ -27,7 +27,7 @@ func (c *Cluster) Environment() []string {
 	return []string{
 		EnvBootstrapServers + "=" + strings.Join(c.BootstrapServers(), ","),
 		EnvDir + "=" + c.dir,
-		EnvVersion + "=" + c.options.Version,
+		EnvVersion + "=" + c.options.selection(),
 	}
 }
 
@@ -45,7 +45,7 @@ func attach(ctx context.Context) (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ask the cluster at %s=%s: %w", EnvBootstrapServers, strings.Join(servers, ","), err)
 	}
-	c := &Cluster{options: Options{Version: os.Getenv(EnvVersion)}, dir: os.Getenv(EnvDir)}
+	c := &Cluster{options: Options{}.orSelected(), dir: os.Getenv(EnvDir)}
 	if metadata.ClusterID != nil {
 		c.id = *metadata.ClusterID
 	}

@@ -26,7 +26,7 @@ func TestAttachFindsTheSameCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if attached.ClusterID() != c.ClusterID() || attached.LogDir(2) != c.LogDir(2) || attached.version() != c.version() {
+	if attached.ClusterID() != c.ClusterID() || attached.LogDir(2) != c.LogDir(2) || attached.options.selection() != c.options.selection() {
 		t.Errorf("got cluster %s with logs in %s, want %s and %s", attached.ClusterID(), attached.LogDir(2), c.ClusterID(), c.LogDir(2))
 	}
 	for i, b := range attached.Brokers() {

@@ -15,9 +15,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+const (
+	authorizerClass     = "KAFKA_AUTHORIZER_CLASS_NAME"
+	standardAuthorizer  = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+	zooKeeperAuthorizer = "kafka.security.authorizer.AclAuthorizer" // since Kafka 2.4
+)
+
 // withoutAuthorizer disables the authorizer that compose.yaml enables.
 func withoutAuthorizer(env map[string]string) {
-	delete(env, "KAFKA_AUTHORIZER_CLASS_NAME")
+	delete(env, authorizerClass)
 	delete(env, "KAFKA_SUPER_USERS")
 }
 

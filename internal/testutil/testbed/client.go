@@ -36,7 +36,9 @@ func (c *Cluster) Client(t testing.TB, options ...kgo.Opt) *kgo.Client {
 // Admin returns an admin client that is independent of the provider. It is closed after the test.
 func (c *Cluster) Admin(t testing.TB) *kadm.Client {
 	t.Helper()
-	return kadm.NewClient(c.Client(t))
+	admin := kadm.NewClient(c.Client(t))
+	admin.SetTimeoutMillis(int32(visibleTimeout.Milliseconds()))
+	return admin
 }
 
 func dialBroker(ctx context.Context, network, address string) (net.Conn, error) {

@@ -261,7 +261,7 @@ func checkDisconnect(ctx context.Context, t *testing.T, c *Cluster) {
 
 func checkTool(ctx context.Context, t *testing.T, c *Cluster) {
 	topic := c.UniqueTopic(t, 1, 2)
-	out, err := c.RunTool(ctx, "kafka.admin.ConfigCommand", "--bootstrap-server", c.BootstrapServers()[0],
+	out, err := c.RunTool(ctx, "org.apache.kafka.tools.ConfigCommand", "--bootstrap-server", c.BootstrapServers()[0],
 		"--alter", "--topic", topic, "--add-config", "retention.ms=4242424")
 	if err != nil {
 		t.Fatal(err)
@@ -269,7 +269,7 @@ func checkTool(ctx context.Context, t *testing.T, c *Cluster) {
 	if !strings.Contains(out, "Completed updating config for topic "+topic) {
 		t.Errorf("the tool said %q", out)
 	}
-	if out, err = c.RunTool(ctx, "kafka.admin.ConfigCommand", "--no-such-option"); err == nil {
+	if out, err = c.RunTool(ctx, "org.apache.kafka.tools.ConfigCommand", "--no-such-option"); err == nil {
 		t.Errorf("a wrong call is no error: %q", out)
 	}
 }

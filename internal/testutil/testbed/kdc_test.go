@@ -55,7 +55,7 @@ func describeWithKerberos(t *testing.T, c *Cluster, kdc *KDC, topic, login strin
 	if err := os.WriteFile(properties, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd, err := ToolCommand(context.Background(), c.version(), "org.apache.kafka.tools.ConfigCommand",
+	cmd, err := ToolCommand(context.Background(), "org.apache.kafka.tools.ConfigCommand",
 		"--bootstrap-server", servers[0], "--command-config", properties, "--describe", "--topic", topic)
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ const DefaultVersion = "4.4.0"
 // Options are the options of a cluster. The zero value has three nodes with [DefaultVersion], each
 // a broker and controller, in three racks.
 type Options struct {
-	// Version is the Kafka version, for example "4.0.0".
+	// Version is the Kafka version, for example "4.0.0". Without it, the clusters of tests have the [Selected] Kafka.
 	Version string
 	// Mode is KRaft by default. Kafka before 4.0 also supports ZooKeeper, with one ZooKeeper server
 	// as node 100.
@@ -46,7 +46,7 @@ type Options struct {
 	Proxied bool
 	// Listeners are additional listeners of every broker.
 	Listeners []Listener
-	// Authorizer enables Kafka's StandardAuthorizer. Users of Listeners need [Cluster.Grant].
+	// Authorizer enables Kafka's authorizer for the mode. Users of Listeners need [Cluster.Grant].
 	// Clients of the plaintext listeners have all permissions.
 	Authorizer bool
 	// KeepsScram adds a credential of each SCRAM mechanism that no test removes. If the last one of a mechanism
@@ -65,7 +65,7 @@ func (o Options) withoutPeriodicWork() Options {
 
 	// Replicating empty metadata records takes nearly all CPU time of an idle cluster. Before Kafka
 	// 4.1, brokers need them to see a change soon (KIP-1166).
-	if o.Version == "" || o.Version == DefaultVersion {
+	if o.Version == DefaultVersion {
 		properties["metadata.max.idle.interval.ms"] = "0"
 	}
 

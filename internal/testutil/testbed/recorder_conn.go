@@ -3,10 +3,12 @@
 package testbed
 
 import (
+	"encoding/binary"
 	"fmt"
 	"net"
 	"sync"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -134,7 +136,7 @@ func (c *proxyConnection) answerFrame(a answer, upstream *lazyConn) ([]byte, err
 	if a.verdict.kind == loseAnswer {
 		return nil, errLost
 	}
-	if !namesBrokers(a.request.Key) && a.verdict.edit == nil {
+	if !namesBrokers(a.request.Key) && a.verdict.edit == nil || rejectsVersion(a.request, frame) {
 		return frame, nil
 	}
 	response, err := decodeResponse(frame, a.request.Body)
@@ -150,6 +152,15 @@ func (c *proxyConnection) answerFrame(a answer, upstream *lazyConn) ([]byte, err
 		a.verdict.edit(response)
 	}
 	return encodeResponse(response, a.request.Body, a.correlation), nil
+}
+
+// rejectsVersion reports whether a broker is too old for an ApiVersions request. Its response then has version 0, and
+// the client asks again (KIP-511).
+func rejectsVersion(request Request, frame []byte) bool {
+	const codeAt = 4 // after the correlation ID
+
+	_, isAPIVersions := request.Body.(*kmsg.ApiVersionsRequest)
+	return isAPIVersions && len(frame) >= codeAt+2 && int16(binary.BigEndian.Uint16(frame[codeAt:])) == kerr.UnsupportedVersion.Code
 }
 
 // lazyConn is a connection that is opened by the first write. Reads wait for it.

@@ -23,7 +23,7 @@ func UsesDocker() bool { return os.Getenv(EnvWay) == "docker" }
 // is installed. Otherwise, it starts the cluster on the JVM like [Start]. If neither is installed,
 // it returns an error of one line.
 func StartShared(ctx context.Context, o Options) (*Cluster, error) {
-	o = o.withoutPeriodicWork()
+	o = o.orSelected().withoutPeriodicWork()
 	if UsesDocker() {
 		return StartDocker(ctx, o)
 	}
@@ -72,7 +72,7 @@ func Slow(t testing.TB, why string) {
 
 func skipIfDockerCannotRun(t testing.TB, o Options) {
 	t.Helper()
-	if err := o.checkDocker(); UsesDocker() && err != nil {
+	if err := o.orSelected().checkDocker(); UsesDocker() && err != nil {
 		t.Skipf("did not run in Docker: %v", err)
 	}
 }

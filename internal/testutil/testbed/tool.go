@@ -11,14 +11,12 @@ import (
 	"strings"
 )
 
-// RunTool runs one of Kafka's command-line tools, with the class path of the brokers, and returns
+// RunTool runs one of Kafka's command-line tools and returns
 // its standard output. An error contains the complete output. Example:
 //
 //	c.RunTool(ctx, "org.apache.kafka.tools.ConfigCommand", "--bootstrap-server", c.BootstrapServers()[0], "--describe", "--topic", "t")
-//
-// Up to Kafka 4.0, the class of the config tool is kafka.admin.ConfigCommand.
 func (c *Cluster) RunTool(ctx context.Context, class string, args ...string) (string, error) {
-	cmd, err := ToolCommand(ctx, c.version(), class, args...)
+	cmd, err := ToolCommand(ctx, class, args...)
 	if err != nil {
 		return "", err
 	}
@@ -30,25 +28,18 @@ func (c *Cluster) RunTool(ctx context.Context, class string, args ...string) (st
 	return stdout.String(), nil
 }
 
-// ToolCommand returns a command that runs a class of a Kafka version on the local JVM.
-func ToolCommand(ctx context.Context, version, class string, args ...string) (*exec.Cmd, error) {
+// ToolCommand returns a command that runs a class of [DefaultVersion] on the local JVM. Its tools also work with
+// older brokers.
+func ToolCommand(ctx context.Context, class string, args ...string) (*exec.Cmd, error) {
 	java, err := findJava(ctx)
 	if err != nil {
 		return nil, err
 	}
-	path, err := classPath(ctx, version)
+	path, err := classPath(ctx, DefaultVersion)
 	if err != nil {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, java, append([]string{"-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", path, class}, args...)...)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
 	return cmd, nil
-}
-
-// version returns the Kafka version whose tools fit the cluster.
-func (c *Cluster) version() string {
-	if c.options.Version == "" {
-		return DefaultVersion
-	}
-	return c.options.Version
 }

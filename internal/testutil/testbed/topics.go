@@ -16,8 +16,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// visibleTimeout is the maximum time until all brokers report a change of metadata.
-const visibleTimeout = 30 * time.Second
+// visibleTimeout is the maximum time until all brokers report a change of metadata. On a busy machine, it may
+// queue behind the hundreds of topics of another test.
+const visibleTimeout = 2 * time.Minute
 
 var notInTopicName = regexp.MustCompile(`[^a-zA-Z0-9._-]+`)
 
@@ -71,9 +72,19 @@ func (c *Cluster) CreateTopic(t testing.TB, name string, partitions int32, repli
 	for key, value := range configs {
 		values[key] = &value
 	}
-	if _, err := admin.CreateTopic(ctx, partitions, replicationFactor, values, name); err != nil {
+
+	// With ZooKeeper, the name of a deleted topic stays taken until its replicas are gone.
+	var err error
+	_ = poll(ctx, func() error {
+		if _, err = admin.CreateTopic(ctx, partitions, replicationFactor, values, name); errors.Is(err, kerr.TopicAlreadyExists) {
+			return err
+		}
+		return nil
+	})
+	if err != nil {
 		t.Fatalf("Create topic %q: %v", name, err)
 	}
+
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout)
 		defer cancel()

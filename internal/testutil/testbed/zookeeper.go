@@ -34,6 +34,7 @@ func zookeeperNode(template map[string]string, dir string, ports nodePorts) *nod
 		properties: map[string]string{
 			"dataDir": dataDir(dir, controllerID), "clientPort": strconv.Itoa(ports.controller), "clientPortAddress": loopback,
 			"maxClientCnxns": "0", "admin.enableServer": "false",
+			"forceSync": "no", // no test stops the machine
 		},
 	}
 }
@@ -42,6 +43,10 @@ func zookeeperNode(template map[string]string, dir string, ports nodePorts) *nod
 // of ZooKeeper.
 func useZooKeeper(n *node) {
 	delete(n.env, "CLUSTER_ID") // the brokers generate it in ZooKeeper mode
+	if n.env[authorizerClass] == standardAuthorizer {
+		n.env[authorizerClass] = zooKeeperAuthorizer
+	}
+
 	n.properties = map[string]string{
 		"broker.id": n.env["KAFKA_NODE_ID"],
 		// ZooKeeper starts at the same time as the brokers, on a machine that may be busy.

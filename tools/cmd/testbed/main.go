@@ -39,9 +39,10 @@ func command(ctx context.Context, args []string) int {
 		return exitUsage
 	}
 	var o testbed.Options
+	version, mode := testbed.Selected()
 	flags := flag.NewFlagSet("testbed", flag.ContinueOnError)
-	flags.StringVar(&o.Version, "version", testbed.DefaultVersion, "Kafka's version")
-	flags.StringVar((*string)(&o.Mode), "mode", string(testbed.KRaft), "kraft, or zookeeper before Kafka 4.0")
+	flags.StringVar(&o.Version, "version", version, "Kafka's version")
+	flags.StringVar((*string)(&o.Mode), "mode", string(mode), "kraft, or zookeeper before Kafka 4.0")
 	flags.BoolVar(&o.Policy, "policy", false, "enable a policy that rejects some configs")
 	if err := flags.Parse(args[1:]); err != nil {
 		return exitUsage

@@ -32,8 +32,8 @@ func TestMain(m *testing.M) {
 func testbedCommand(t *testing.T, env []string, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], args...)
-	// Always use the JVM, even if other tests use Docker.
-	cmd.Env = append(append(os.Environ(), envCommand+"=1", testbed.EnvWay+"="), env...)
+	// Always use the JVM and the default version, even if other tests do not.
+	cmd.Env = append(append(os.Environ(), envCommand+"=1", testbed.EnvWay+"=", testbed.EnvVersion+"="), env...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	err := cmd.Run()

@@ -33,7 +33,7 @@ func run(ctx context.Context, o testbed.Options, args []string) (int, error) {
 		case <-started:
 		}
 	}()
-	o.Policy, o.Authorizer = testbed.SharedOptions.Policy, o.Mode == testbed.KRaft
+	o.Policy, o.Authorizer = testbed.SharedOptions.Policy, o.Supports(testbed.ACLs)
 	o.KeepsScram = testbed.SharedOptions.KeepsScram
 	cluster, err := testbed.StartShared(start, o)
 	close(started)

@@ -43,7 +43,7 @@ func serve(ctx context.Context, o testbed.Options) (int, error) {
 	}
 	defer release()
 	o.Ports = choosePorts()
-	o.Authorizer = o.Mode == testbed.KRaft
+	o.Authorizer = o.Supports(testbed.ACLs)
 	cluster, err := testbed.StartShared(ctx, o)
 	if err != nil {
 		return exitFailed, err

@@ -28,7 +28,7 @@ func tool(ctx context.Context, script string, args []string) (int, error) {
 	if !known {
 		return exitUsage, fmt.Errorf("%q is not one of %s", script, strings.Join(slices.Sorted(maps.Keys(toolClasses)), ", "))
 	}
-	cmd, err := testbed.ToolCommand(ctx, testbed.DefaultVersion, class, args...)
+	cmd, err := testbed.ToolCommand(ctx, class, args...)
 	if err != nil {
 		return exitFailed, err
 	}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package testbed
+
+import (
+	"fmt"
+	"testing"
+)
+
+// Feature is something that not every Kafka has.
+type Feature struct {
+	name string
+	// major and minor are the first version with the feature.
+	major, minor int
+	// mode is empty if both modes have it.
+	mode Mode
+}
+
+// The features that tests need.
+var (
+	ACLs              = Feature{"the authorizers of KIP-504", 2, 4, ""}
+	Quorum            = Feature{"a controller quorum", 3, 0, KRaft}
+	ZeroQuotas        = Feature{"quotas of 0", 2, 6, ZooKeeper}
+	ClientMetrics     = Feature{"client metrics subscriptions", 3, 7, KRaft}
+	TieredDisablement = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
+	GroupConfigs      = Feature{"group configs", 4, 0, KRaft}
+	FencedBrokers     = Feature{"the list of fenced brokers", 4, 0, KRaft}
+	TwoPhaseCommit    = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
+	Cordons           = Feature{"cordoned log directories", 4, 3, KRaft}
+	AddressRanges     = Feature{"address ranges in ACLs", 4, 4, KRaft}
+)
+
+func (f Feature) String() string {
+	if f.mode == "" {
+		return fmt.Sprintf("%s (since Kafka %d.%d)", f.name, f.major, f.minor)
+	}
+	return fmt.Sprintf("%s (since Kafka %d.%d, mode %s)", f.name, f.major, f.minor, f.mode)
+}
+
+// Has reports whether the [Selected] Kafka has a feature.
+func Has(f Feature) bool { return Options{}.orSelected().Supports(f) }
+
+// Supports reports whether the version and the mode of the options have a feature.
+func (o Options) Supports(f Feature) bool {
+	major, minor, _ := parseVersion(o.Version)
+	return (f.mode == "" || f.mode == o.Mode) && (major > f.major || major == f.major && minor >= f.minor)
+}
+
+// Needs skips a test unless the [Selected] Kafka has a feature.
+func Needs(t testing.TB, f Feature) {
+	t.Helper()
+	if !Has(f) {
+		t.Skipf("did not run: it needs %s", f)
+	}
+}
