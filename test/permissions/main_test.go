@@ -27,11 +27,7 @@ var own = testbed.PackageCluster{
 		Name: listener, Protocol: "SASL_PLAINTEXT", SASL: &testbed.SASL{Mechanisms: []string{testbed.Plain}, Users: users()},
 	}, {
 		Name: scramListener, Protocol: "SASL_PLAINTEXT", SASL: &testbed.SASL{Mechanisms: []string{testbed.ScramSHA512}},
-	}}, ServerProperties: map[string]string{
-		// The verdict about a default depends on the records of all topics. Every five minutes, Kafka would delete
-		// expired ones that earlier tests have left.
-		"log.retention.check.interval.ms": "86400000",
-	}},
+	}}},
 }
 
 // taken is the number of users in use.

@@ -57,11 +57,16 @@ type Options struct {
 	Ports []int
 }
 
-// withoutPeriodicWork turns off the tasks of the controller that disturb tests, unless
+// withoutPeriodicWork turns off the tasks of Kafka that disturb tests, unless
 // ServerProperties has their settings.
 func (o Options) withoutPeriodicWork() Options {
 	// Every five minutes, Kafka would elect preferred leaders in the middle of some test.
 	properties := map[string]string{"auto.leader.rebalance.enable": "false"}
+
+	// It would also delete the old records that tests write, and so change a verdict between two plans.
+	if !o.Tiered {
+		properties["log.retention.check.interval.ms"] = "86400000"
+	}
 
 	// Replicating empty metadata records takes nearly all CPU time of an idle cluster. Before Kafka
 	// 4.1, brokers need them to see a change soon (KIP-1166).
