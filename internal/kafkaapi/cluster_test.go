@@ -128,6 +128,21 @@ func TestRejectedConnectionsAreNoWrongCredentials(t *testing.T) {
 	}
 }
 
+// A plug-in of the broker can put anything into its text.
+func TestRejectedLoginHidesThePassword(t *testing.T) {
+	fake := newFake(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "admin", "other"))
+	fake.ControlKey(int16(kmsg.SASLAuthenticate), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		response := request.ResponseKind()
+		testbed.SetCode(response, 0, kerr.SaslAuthenticationFailed.Code, "no entry for canary-a  b")
+		return response, nil, true
+	})
+
+	client := newTestClient(t, Options{BootstrapServers: fake.ListenAddrs()[:1], SASL: password(MechanismPlain, "admin", "canary-a  b")})
+	if _, err := client.Cluster(testContext(t)); !strings.Contains(errText(err), "no entry for (sensitive value)") {
+		t.Error(err)
+	}
+}
+
 // Since version 1.0, Kafka sends an error if it rejects credentials. A connection that is only closed says nothing
 // about them.
 func TestAClosedConnectionIsNoWrongPassword(t *testing.T) {

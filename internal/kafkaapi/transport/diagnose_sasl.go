@@ -16,6 +16,8 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 )
 
 // finalRejection returns a *ConnectError if the credentials were rejected, and notes it, so that they are not
@@ -39,7 +41,7 @@ func (s *SASL) rejected(format string, args ...any) *Fault {
 // explainSASL explains why sarama could not log in.
 func (c *Client) explainSASL(ctx context.Context, cn *conn, err error) error {
 	l := cn.login
-	message, isRejection := brokerMessage(err)
+	message, isRejection := l.brokerMessage(err)
 	switch isHandshake := cn.socket.key == kmsg.SASLHandshake; {
 	case l.tokenErr != nil:
 		return c.explainToken(l.tokenErr)
@@ -59,24 +61,29 @@ func (c *Client) explainSASL(ctx context.Context, cn *conn, err error) error {
 var tokenChallenge = regexp.MustCompile(`\{\s*"[^{}]*\}`)
 
 // brokerMessage returns the text with which a broker has rejected a login, or else the name of its code.
-func brokerMessage(err error) (message string, ok bool) {
+func (l *login) brokerMessage(err error) (message string, ok bool) {
 	if code, ok := errors.AsType[sarama.KError](err); ok {
 		return CodeName(int16(code)), true
 	}
 	// Sarama wraps the text in an error that matches the code, but does not return it.
 	for code := sarama.ErrUnknown; code <= math.MaxUint8; code++ {
 		if errors.Is(err, code) {
-			return oneLine(cmp.Or(errors.Unwrap(err), err).Error()), true
+			return oneLine(l.masked(cmp.Or(errors.Unwrap(err), err).Error())), true
 		}
 	}
 	return "", false
+}
+
+// masked removes the password and the token from a broker's text. Kafka does not repeat them, but a plug-in can.
+func (l *login) masked(text string) string {
+	return configset.Scrub(text, []string{l.Password, l.token})
 }
 
 // explainRenewal explains why sarama could not renew a session. A rejected secret is final, as in a first
 // login. But brokers also reject a valid token or ticket if it has another principal than the session.
 func (c *Client) explainRenewal(ctx context.Context, cn *conn, err error) error {
 	explained := c.explainSASL(ctx, cn, err)
-	message, isRejection := brokerMessage(err)
+	message, isRejection := cn.login.brokerMessage(err)
 	switch {
 	case isRejection && (cn.login.Tokens != nil || cn.login.Kerberos != nil):
 		return fmt.Errorf("%w: %s", errNotRenewed, message)
@@ -135,7 +142,7 @@ func (l *login) explainRejection(message string, challenge []byte) error {
 	if s.Tokens == nil {
 		return s.rejected("the broker rejected %s with %s: %s (%s)", s.who(), s.Mechanism, message, s.causes()+s.whiteSpace())
 	}
-	reason := fmt.Sprintf("the broker rejected the %s token: %s", s.name(), cmp.Or(statusIn(challenge), message))
+	reason := fmt.Sprintf("the broker rejected the %s token: %s", s.name(), cmp.Or(l.masked(statusIn(challenge)), message))
 	if about := describeToken(l.token); about != "" {
 		reason += "; " + about
 	}
