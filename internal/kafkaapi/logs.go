@@ -137,9 +137,22 @@ func (c *Client) readLeaderLogs(ctx context.Context, leader int32, topics []Topi
 	}
 	read.sizes = SizesOf(dirs)
 
-	read.end = c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest))[leader]
+	read.end = c.askLeaders(ctx, topics, sameTime(topics, endOf(topics)))[leader]
 	read.first = c.askLeaders(ctx, topics, since)[leader]
 	return read
+}
+
+// endOf returns the lookup for the last offsets that the sizes of the logs include. Since Kafka 3.7, the high watermark
+// stands still below min.insync.replicas, while producers with acks=1 add bytes (KIP-966).
+func endOf(topics []TopicDescription) int64 {
+	for _, topic := range topics {
+		for _, p := range topic.Partitions {
+			if len(p.InSyncReplicas) < len(p.Replicas) {
+				return logEnd
+			}
+		}
+	}
+	return sarama.OffsetNewest
 }
 
 func (l leaderLogs) of(leader Replica) (history.Log, error) {

@@ -5,6 +5,7 @@ package kafkaapi
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -51,6 +52,12 @@ func (c *Client) askLeaders(ctx context.Context, topics []TopicDescription, time
 	return calls
 }
 
+// logEnd is the time of a lookup for the end of the log on the disk. sarama.OffsetNewest gives the high watermark.
+const logEnd = math.MinInt64
+
+// debuggingReplica gets the end of the log for sarama.OffsetNewest. It needs the same permission as a consumer.
+const debuggingReplica = -2
+
 // askLeader sends lookups to one broker, and repeats those that its reader of tiered storage has rejected.
 func (c *Client) askLeader(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
 	direct, remote := c.splitRemote(ctx, lookups)
@@ -84,6 +91,10 @@ func (c *Client) listOffsets(ctx context.Context, leader int32, lookups []lookup
 
 	var request sarama.OffsetRequest
 	for _, l := range lookups {
+		if l.at == logEnd {
+			request.SetReplicaID(debuggingReplica)
+			l.at = sarama.OffsetNewest
+		}
 		request.AddBlock(l.topic, l.partition, l.at, 1)
 	}
 	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetResponse]{

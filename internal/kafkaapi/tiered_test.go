@@ -48,3 +48,12 @@ func TestOnlyRejectedLookupsByTimestampAreRepeated(t *testing.T) {
 		t.Errorf("%v, want %v", got, lookups[:2])
 	}
 }
+
+func TestSizesBelongToTheLogEndWhileAReplicaIsOutOfSync(t *testing.T) {
+	for want, inSync := range map[int64][]int32{sarama.OffsetNewest: {1, 2}, logEnd: {1}} {
+		topic := TopicDescription{Partitions: []PartitionDescription{{Replicas: []int32{1, 2}, InSyncReplicas: inSync}}}
+		if got := endOf([]TopicDescription{topic}); got != want {
+			t.Errorf("With %v in sync, the lookup is %d, want %d", inSync, got, want)
+		}
+	}
+}

@@ -5,6 +5,8 @@ package tiered_test
 import (
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -32,6 +34,11 @@ func TestPlanJobThatCanOnlyReadWhileABrokerIsDown(t *testing.T) {
 		admin.Create("kafka_topic_config", values{"topic": name, "config": tiered})
 		cluster.ProduceRecords(t, name, 1, testbed.Records{Count: 2000, Bytes: 2000, Age: 3 * day}, testbed.Records{Count: 2000, Bytes: 2000})
 	}
+
+	const stalled = "stalled"
+	twoInSync := configs{"min.insync.replicas": "2"}
+	cluster.CreateTopic(t, stalled, 1, 2, twoInSync)
+	cluster.ProduceRecords(t, stalled, 1, testbed.Records{Count: 1, Bytes: 10_000})
 	cluster.WaitLocalStart(t, 2500, replicated, single)
 
 	servers, err := cluster.ListenerServers(planListener)
@@ -69,4 +76,15 @@ func TestPlanJobThatCanOnlyReadWhileABrokerIsDown(t *testing.T) {
 	cluster.WaitLocalStart(t, 2500, replicated)
 	expectVerdicts(replicated)
 	errorsOf(single, oneDay).One(t).Expect(t, "partition 0 has no leader", "(a running broker)", "Risk: unread_data_loss:"+single)
+
+	t.Log("Below min.insync.replicas, records with acks=1 add bytes and leave the high watermark. They are no larger for that.")
+	producer := cluster.Client(t, kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite(), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	for range 20 {
+		if err := producer.ProduceSync(t.Context(), &kgo.Record{Topic: stalled, Value: make([]byte, 10_000)}).FirstErr(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	limited := values{"topic": stalled, "config": with(twoInSync, configs{"max.message.bytes": "100000"})}
+	admin.Provider["fail_on_risks"] = []string{"outage"}
+	admin.Plan(admin.Resource("kafka_topic_config"), limited).Diagnostics.NoErrors(t)
 }
