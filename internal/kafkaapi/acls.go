@@ -123,6 +123,9 @@ func compareACLs(a, b ACL) int {
 // CreateACL stores an ACL and returns when all live brokers list it. An ACL that already exists is a
 // success.
 func (c *Client) CreateACL(ctx context.Context, acl ACL) error {
+	if err := c.CheckACLNames(ctx, acl); err != nil {
+		return err
+	}
 	return cmp.Or(c.aclWrites.Do(ctx, aclWrite{ACL: acl}))
 }
 

@@ -118,6 +118,9 @@ func TestEachResourceTypeIsCreatedReadAndDeleted(t *testing.T) {
 	} {
 		for _, permission := range []string{"Allow", "Deny"} {
 			t.Run(c.resourceType+permission, func(t *testing.T) {
+				if c.operation == "TwoPhaseCommit" {
+					testbed.Needs(t, testbed.TwoPhaseCommit)
+				}
 				h := h.For(t)
 				config := allow(t, values{"resource_type": c.resourceType, "resource_name": c.name, "acl_operation": c.operation, "acl_permission_type": permission})
 				if permission == "Deny" && c.resourceType != "Cluster" {
@@ -355,6 +358,7 @@ func TestFailedDeletionNamesTheNewACL(t *testing.T) {
 
 // Kafka before 4.4 stores an address range and never matches it.
 func TestAddressRangeOnAnOlderClusterIsAWarning(t *testing.T) {
+	testbed.Needs(t, testbed.AddressRanges)
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	config := allow(t, values{"acl_host": "10.0.0.0/8"})
 	h.Plan(h.Resource(kafkaACL), config).Diagnostics.None(t)

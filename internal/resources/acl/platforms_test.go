@@ -61,3 +61,17 @@ func TestPlatformWithoutACLs(t *testing.T) {
 		h.Plan(h.Resource(kafkaACL), config).Diagnostics.One(t).Expect(t, "Cannot write", "own tool")
 	}
 }
+
+func TestOperationOfANewerKafka(t *testing.T) {
+	h := acctest.NewHarness(t, testbed.Shared(t))
+	config := allow(t, values{"resource_type": "TransactionalID", "acl_operation": "TwoPhaseCommit"})
+	if testbed.Has(testbed.TwoPhaseCommit) {
+		h.Plan(h.Resource(kafkaACL), config).Diagnostics.NoErrors(t)
+		return
+	}
+
+	h.Plan(h.Resource(kafkaACL), config).Diagnostics.Errors().One(t).Expect(t, "TwoPhaseCommit needs Kafka 4.1", "Upgrade")
+
+	h.Provider["plan_validation"] = "off"
+	h.ApplyPlan(h.Plan(h.Resource(kafkaACL), config)).One(t).Expect(t, "TwoPhaseCommit needs Kafka 4.1", "Upgrade")
+}

@@ -180,6 +180,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 			return r.Run.Kafka.CanReadACL(ctx, plan.acl())
 		})...)
 	}
+	if plan.acl() != state.acl() && r.Run.Kafka != nil && !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(r.Validate(plan, func() error { return r.Run.Kafka.CheckACLNames(ctx, plan.acl()) })...)
+	}
 	host := plan.Host.ValueString()
 	if !plan.Host.Equal(state.Host) && strings.Contains(host, "/") && r.Run.Kafka != nil && r.Run.Kafka.IgnoresACLRanges(ctx) {
 		resp.Diagnostics.Append(rangeHasNoEffect(host))
@@ -246,6 +249,9 @@ func remedy(_ model, err error) (at path.Path, remedy string) {
 	if errors.Is(err, shared.ErrMissing) {
 		remedy = "All seven parts of the import id must be equal to those of the ACL, in the spelling of this provider, such as Read and not READ. " +
 			"List the ACLs with kafka-acls.sh --list and correct the id. To create the ACL, remove the import."
+	}
+	if _, isLater := errors.AsType[kafkaapi.LaterACLError](err); isLater {
+		remedy = "Upgrade Kafka, or remove this ACL from the configuration."
 	}
 	return path.Empty(), remedy
 }

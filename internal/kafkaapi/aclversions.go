@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package kafkaapi
+
+import (
+	"context"
+	"fmt"
+)
+
+// laterACLNames has the operations and resource types that older brokers reject without a reason, together with all
+// other ACLs of the request. Each came in the same release as a version of a request.
+var laterACLNames = map[string]struct {
+	release string
+	request api
+	version int16
+}{
+	"User":           {"3.3", opCreateACLs, 3}, // KIP-373
+	"CreateTokens":   {"3.3", opCreateACLs, 3},
+	"DescribeTokens": {"3.3", opCreateACLs, 3},
+	"TwoPhaseCommit": {"4.1", opListConfigResources, 1}, // KIP-939
+}
+
+// LaterACLError means that the brokers are too old for the operation or the resource type of an ACL.
+type LaterACLError struct{ name, release string }
+
+func (e LaterACLError) Error() string {
+	return fmt.Sprintf("%s needs Kafka %s or later, and the brokers are older", e.name, e.release)
+}
+
+// CheckACLNames returns a LaterACLError if the cluster is Apache Kafka and too old for an ACL.
+func (c *Client) CheckACLNames(ctx context.Context, acl ACL) error {
+	for _, name := range []string{acl.ResourceType, acl.Operation} {
+		since, isLater := laterACLNames[name]
+		if !isLater {
+			continue
+		}
+		if _, err := c.Cluster(ctx); err != nil {
+			return err
+		}
+
+		isKafka := c.hasZooKeeper() || c.Abilities().AssignsToFenced
+		if isKafka && !c.transport.Offers(since.request.key, since.version) {
+			return LaterACLError{name, since.release}
+		}
+	}
+	return nil
+}
