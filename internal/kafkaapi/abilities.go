@@ -11,6 +11,7 @@ import (
 
 // Keys of requests that only show which kind of cluster this is.
 const (
+	apiFetch           = 1
 	apiLeaderAndISR    = 4 // only with ZooKeeper
 	apiDescribeCluster = 60
 )
@@ -77,8 +78,21 @@ func (c *Client) hasZooKeeper() bool {
 // CapsMinInSync reports whether a partition never needs more replicas in sync than it has. That came with
 // Kafka 3.7, like version 16 of Fetch. Call it after a request has succeeded.
 func (c *Client) CapsMinInSync() bool {
-	const apiFetch, version = 1, 16
+	const version = 16
 	return c.transport.Offers(apiFetch, version)
+}
+
+// ConfigDialect has the ways in which versions of Kafka treat configs and quotas differently. risk.ConfigDialect
+// describes the fields.
+type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean bool }
+
+// ConfigDialect returns how the cluster treats configs and quotas. Call it after a request has succeeded.
+func (c *Client) ConfigDialect() ConfigDialect {
+	const fetchOf39 = 17
+	return ConfigDialect{
+		HasZooKeeper:   c.hasZooKeeper(),
+		IgnoresUnclean: c.Abilities().AssignsToFenced && !c.transport.Offers(apiFetch, fetchOf39),
+	}
 }
 
 // ForgetsTopicConfigs reports whether the brokers may have the defect KAFKA-9254 of Kafka up to 2.4.0, and whether they

@@ -18,6 +18,16 @@ const Unknown = "(not known yet)"
 // Values are effective configs by name, whether they are set or inherited.
 type Values map[string]string
 
+// ConfigDialect has the ways in which versions of Kafka treat configs and quotas differently. The zero value is Kafka 4.
+type ConfigDialect struct {
+	// HasZooKeeper says that no KRaft controller checks a change. Brokers then store a quota of 0, and turn tiered
+	// storage off without remote.log.delete.on.disable, even if they describe that config.
+	HasZooKeeper bool
+	// IgnoresUnclean says that the controller never reads unclean.leader.election.enable, as with KRaft before
+	// Kafka 3.9 (KAFKA-12670).
+	IgnoresUnclean bool
+}
+
 // ConfigChange has the effective configs of a topic or a broker before and after a planned change.
 type ConfigChange struct {
 	// OfBroker says that the names are those of broker configs.
@@ -26,6 +36,8 @@ type ConfigChange struct {
 	Was, Will Values
 	// Hidden are the keys whose values must not be shown.
 	Hidden []string
+	// dialect is that of the Inheritance.
+	dialect ConfigDialect
 
 	// Replication is needed if RaisesMinInSync says so.
 	Replication Replication

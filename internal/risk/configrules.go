@@ -20,12 +20,12 @@ type configRule struct {
 // configRules is the table of the rules that judge the values of configs. The comment of each function has its
 // reason. The rules that compare a config with the records are in limitRules.
 var configRules = []configRule{
-	{DataLoss, []string{cleanupPolicy, retentionMs}, shorterRetention},
-	{DataLoss, []string{cleanupPolicy, retentionBytes}, smallerRetention},
+	{DataLoss, []string{cleanupPolicy, retentionMs, remoteStorage}, shorterRetention},
+	{DataLoss, []string{cleanupPolicy, retentionBytes, remoteStorage}, smallerRetention},
 	{DataLoss, []string{cleanupPolicy, minCompactionLag}, moreCompaction},
-	{DataLoss, []string{cleanupPolicy}, lessCompaction},
+	{DataLoss, []string{cleanupPolicy, remoteStorage}, lessCompaction},
 	{DataLoss, []string{tombstoneRetention}, shorterTombstones},
-	{DataLoss, []string{remoteStorage, deletesRemote}, endOfTieredStorage},
+	{DataLoss, []string{remoteStorage, deletesRemote, mskDisablePolicy}, endOfTieredStorage},
 	{DataLoss, []string{uncleanElection}, uncleanLeaders},
 
 	{Outage, []string{MinInSync}, tooFewInSync},

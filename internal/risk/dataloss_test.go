@@ -44,6 +44,7 @@ func TestUnreadRecordsMessage(t *testing.T) {
 func TestRecordsThatEachRuleReaches(t *testing.T) {
 	compacted := Values{cleanupPolicy: "compact", minCompactionLag: "5000"}
 	tiered := Values{remoteStorage: "true"}
+	guarded := Values{remoteStorage: "true", deletesRemote: "false"}
 	records := Records{Partitions: []Partition{{Kept: 3, Local: 4, End: 10, Bytes: 1000}, {ID: 1, Kept: -1, End: 2, Bytes: 200}}}
 
 	for name, c := range map[string]struct {
@@ -57,6 +58,14 @@ func TestRecordsThatEachRuleReaches(t *testing.T) {
 		"size in tiered storage":  {tiered, Values{retentionBytes: "5000"}, ""},
 		"local retention":         {tiered, Values{"local.retention.ms": "1"}, ""},
 		"tiered storage ends":     {tiered, Values{remoteStorage: "false", deletesRemote: "True"}, "deletes up to 4 records"},
+		"nothing guards the end":  {tiered, Values{remoteStorage: "false"}, "deletes up to 4 records"},
+		"an unknown guard is set": {tiered, Values{remoteStorage: "false", deletesRemote: "false"}, "deletes up to 4 records"},
+		"Kafka guards the end":    {guarded, Values{remoteStorage: "false"}, ""},
+		"Amazon MSK deletes":      {guarded, Values{remoteStorage: "false", "remote.log.msk.disable.policy": "Delete"}, "deletes up to 4 records"},
+		"tiering without policy":  {Values{cleanupPolicy: ""}, tiered, "deletes up to 5 records"},
+		"tiered, and no policy":   {tiered, Values{cleanupPolicy: "", retentionMs: "1"}, "deletes up to 5 records"},
+		"tiered gets a policy":    {Values{cleanupPolicy: "", remoteStorage: "true"}, Values{cleanupPolicy: "delete"}, ""},
+		"tiering begins":          {nil, tiered, ""},
 		"deletion begins":         {compacted, Values{cleanupPolicy: "delete"}, "deletes up to 5 records"},
 		"deletion without limits": {compacted, Values{cleanupPolicy: "delete", retentionMs: "-1"}, "Compaction ends"},
 		"no cleanup":              {nil, Values{cleanupPolicy: "", retentionMs: "1"}, ""},
@@ -211,4 +220,17 @@ func TestSwitchesThatLoseNoRecords(t *testing.T) {
 			t.Errorf("%s: %v", configs, change.Effects(DataLoss))
 		}
 	}
+}
+
+func TestLossesOnOlderClusters(t *testing.T) {
+	records := Records{Partitions: []Partition{{Local: 4, End: 10, Bytes: 1000}}}
+	findings := func(dialect ConfigDialect, set Values) []Finding {
+		return Inheritance{
+			Dialect: dialect, Own: Values{remoteStorage: "true", deletesRemote: "false"},
+			Brokers: map[int32]Layers{1: kafkaDefaults()}, Planned: Edit{Set: set},
+		}.Loss().Findings(records)
+	}
+
+	expectLoss(t, findings(ConfigDialect{HasZooKeeper: true}, Values{remoteStorage: "false"}), DataLoss, "up to 4 records")
+	expectNote(t, findings(ConfigDialect{IgnoresUnclean: true}, Values{uncleanElection: "true"}), "no effect before Kafka 3.9")
 }

@@ -101,7 +101,8 @@ const AnyBroker = -1
 // Terraform applies resources in any order, so each combination of edits may be in effect for a time. A resource judges
 // the combinations of its own edit with the earlier ones. So the plan judges each combination once, in any order.
 type Inheritance struct {
-	Topic string
+	Topic   string
+	Dialect ConfigDialect
 	// Own are the configs of the topic, and Brokers has the levels below them, by ID.
 	Own     Values
 	Brokers map[int32]Layers
@@ -118,7 +119,7 @@ func (c Inheritance) AddDownBroker(id int32, like Layers, hasOfflinePartition bo
 		_, isSet := c.Planned.Set[key]
 		isRetention := key == retentionMs || key == retentionBytes
 
-		if slices.Contains(c.Planned.Reset, key) && key != remoteStorage && key != deletesRemote ||
+		if slices.Contains(c.Planned.Reset, key) && tieringDefaults[key] == "" ||
 			hasOfflinePartition && isRetention && isSet && !isOwn {
 			like = like.With(BrokerLevel, key, Unknown)
 		}
@@ -185,7 +186,7 @@ func (c Inheritance) BrokerChange(broker int32, edits ...Edit) ConfigChange {
 // view returns the effective values of some configs at a broker before and after some edits. It leaves out those
 // that nothing has reported or set.
 func (c Inheritance) view(broker int32, edits []Edit, keys []string, ofBroker bool) ConfigChange {
-	change := ConfigChange{OfBroker: ofBroker, Was: Values{}, Will: Values{}}
+	change := ConfigChange{OfBroker: ofBroker, Was: Values{}, Will: Values{}, dialect: c.Dialect}
 	for _, key := range keys {
 		name := change.name(key)
 		_, exists := c.Own[key]

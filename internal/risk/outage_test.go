@@ -273,14 +273,20 @@ func TestQuotas(t *testing.T) {
 		{"producer_byte_rate", 0, 10, false, "outage:quota/e"},
 		{"consumer_byte_rate", 1e6, 10, false, "outage:quota/e"},
 		{"consumer_byte_rate", 5, 10, false, ""},
-		{"consumer_byte_rate", 5, 0, false, ""},
+		{"consumer_byte_rate", 5, 0, false, "outage:quota/e"},
+		{"consumer_byte_rate", 0, 0, false, ""},
+		{requestTime, 50, 0, false, "note"},
+		{requestTime, 50, 1, false, ""},
+		{requestTime, 50, math.NaN(), false, ""},
+		{MutationRate, 1, -1, true, "lockout:quota/e"},
 		{"producer_byte_rate", 1e6, 1e5, true, ""},
 		{"producer_byte_rate", 1e6, math.NaN(), false, "outage:quota/e?"},
 		{MutationRate, 0, 0.001, true, "lockout:quota/e"},
 		{MutationRate, 0, 0.001, false, ""},
 		{MutationRate, 0, 1, true, ""},
 	} {
-		change := QuotaChange{"e", map[string]float64{c.key: c.was}, map[string]float64{c.key: c.will}, c.limitsSelf}
+		change := QuotaChange{Entity: "e", Was: map[string]float64{c.key: c.was}, Will: map[string]float64{c.key: c.will}, LimitsSelf: c.limitsSelf}
+		change.Dialect.HasZooKeeper = true
 		if got := verdicts(change.Findings()); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}

@@ -17,6 +17,9 @@ type QuotaChange struct {
 	Was, Will map[string]float64
 	// LimitsSelf says that the entity's MutationRate applies to Terraform.
 	LimitsSelf bool
+	// OfAllAddresses says that the entity is the default for IP addresses.
+	OfAllAddresses bool
+	Dialect        ConfigDialect
 }
 
 // MutationRate is the quota of partitions per second that a client may create or delete (KIP-599).
@@ -26,6 +29,8 @@ const (
 	// ProducerRate is the quota of bytes per second that a client may write to each broker.
 	ProducerRate = "producer_byte_rate"
 	consumerRate = "consumer_byte_rate"
+	requestTime  = "request_percentage"
+	addressRate  = "connection_creation_rate"
 
 	// Below minByteRate, a broker pauses a client for longer than its default request.timeout.ms of 30 seconds
 	// after one batch of the default size.
@@ -34,36 +39,102 @@ const (
 	minMutationRate = 0.01
 )
 
-// QuotaKeys returns the quotas that have rules. Brokers limit the pause for request_percentage to one second, and
-// the lowest connection_creation_rate still admits a connection each second.
-func QuotaKeys() []string { return []string{ProducerRate, consumerRate, MutationRate} }
+// QuotaKeys returns the quotas that have rules.
+func QuotaKeys() []string {
+	return []string{ProducerRate, consumerRate, MutationRate, requestTime, addressRate}
+}
 
-// Findings judges the quotas that get lower. Brokers reject those that are not positive.
+// notUnlimited is the remedy for a quota of 0 or less, which only KRaft rejects.
+const notUnlimited = "For no limit, remove the quota."
+
+// Findings judges the quotas that get lower.
 func (c QuotaChange) Findings() []Finding {
-	object := "quota/" + c.Entity
-
 	var findings []Finding
 	for _, key := range QuotaKeys() {
-		was, will := c.Was[key], c.Will[key]
-		name := Outage
-		if key == MutationRate {
-			name = Lockout
+		was, had := c.Was[key]
+		will, has := c.Will[key]
+		isRejected := will <= 0 && !c.Dialect.HasZooKeeper
+		if !has || isRejected || had && will == was || was > 0 && will > was {
+			continue
 		}
 
-		switch {
-		case will <= 0, was > 0 && will >= was, name == Lockout && !c.LimitsSelf:
-		case math.IsNaN(will):
-			findings = append(findings, NotChecked(name, object, fmt.Sprintf("whether %s of %q stops clients", key, c.Entity),
-				"its value is not known until the apply.").Quietly())
-		case name == Lockout && will < minMutationRate:
-			findings = append(findings, Harm(name, object, "Terraform will be stopped by its own quota", fmt.Sprintf(
-				"%s of %q will be %v partitions per second. Terraform then waits %.0f seconds for each partition that it "+
-					"creates or deletes, and its applies time out. Set a higher rate.", key, c.Entity, will, 1/will)))
-		case name == Outage && will < minByteRate:
-			findings = append(findings, Harm(name, object, fmt.Sprintf("Quota of %q will stop its clients", c.Entity), fmt.Sprintf(
-				"%s will be %v bytes per second. After one batch of %s, brokers pause a client for about %s, and its requests time out. "+
-					"Set a higher rate: 10 MB/s is 10000000.", key, will, display.Bytes(defaultBatch), display.Duration(int64(defaultBatch/will)*1000))))
+		switch key {
+		case MutationRate:
+			findings = append(findings, c.fewMutations(will)...)
+		case addressRate:
+			findings = append(findings, c.noConnections(will)...)
+		case requestTime:
+			findings = append(findings, c.noRequestTime(will)...)
+		default:
+			findings = append(findings, c.fewBytes(key, will)...)
 		}
 	}
 	return findings
+}
+
+func (c QuotaChange) fewBytes(key string, will float64) []Finding {
+	switch {
+	case math.IsNaN(will):
+		return c.unknown(Outage, key)
+	case will <= 0:
+		return c.harm(Outage, fmt.Sprintf("Quota of %q may stop its clients", c.Entity), fmt.Sprintf(
+			"%s will be %v bytes per second. Kafka does not define the effect of such a rate. %s", key, will, notUnlimited))
+	case will < minByteRate:
+		return c.harm(Outage, fmt.Sprintf("Quota of %q will stop its clients", c.Entity), fmt.Sprintf(
+			"%s will be %v bytes per second. After one batch of %s, brokers pause a client for about %s, and its requests time out. "+
+				"Set a higher rate: 10 MB/s is 10000000.", key, will, display.Bytes(defaultBatch), display.Duration(int64(defaultBatch/will)*1000)))
+	default:
+		return nil
+	}
+}
+
+func (c QuotaChange) fewMutations(will float64) []Finding {
+	const summary = "Terraform will be stopped by its own quota"
+	change := fmt.Sprintf("%s of %q will be %v partitions per second.", MutationRate, c.Entity, will)
+
+	switch {
+	case !c.LimitsSelf || will >= minMutationRate:
+		return nil
+	case math.IsNaN(will):
+		return c.unknown(Lockout, MutationRate)
+	case will <= 0:
+		return c.harm(Lockout, summary, change+" That leaves Terraform no quota to create or delete partitions. "+notUnlimited)
+	default:
+		return c.harm(Lockout, summary, fmt.Sprintf("%s Terraform then waits %.0f seconds for each partition that it "+
+			"creates or deletes, and its applies time out. Set a higher rate.", change, 1/will))
+	}
+}
+
+// noConnections: the lowest positive rate still admits a connection each second. A rate of 0 for one address may block
+// it on purpose.
+func (c QuotaChange) noConnections(will float64) []Finding {
+	switch {
+	case c.OfAllAddresses && will <= 0:
+		return c.harm(Lockout, "Quota will lock out Terraform and other clients", fmt.Sprintf(
+			"%s of %q will be %v. Brokers then close each new connection from an address without a quota of its own, "+
+				"even the one that would undo this. %s", addressRate, c.Entity, will, notUnlimited))
+	case c.OfAllAddresses && math.IsNaN(will) && c.Dialect.HasZooKeeper:
+		return c.unknown(Lockout, addressRate)
+	default:
+		return nil
+	}
+}
+
+// noRequestTime has only a note, because brokers limit this pause to one second.
+func (c QuotaChange) noRequestTime(will float64) []Finding {
+	if will > 0 || math.IsNaN(will) {
+		return nil
+	}
+	return []Finding{Note("Quota leaves its clients no time for requests", fmt.Sprintf(
+		"%s of %q will be %v. Brokers can then pause its clients for one second after each request. %s",
+		requestTime, c.Entity, will, notUnlimited))}
+}
+
+func (c QuotaChange) harm(name Name, summary, detail string) []Finding {
+	return []Finding{Harm(name, "quota/"+c.Entity, summary, detail)}
+}
+
+func (c QuotaChange) unknown(name Name, key string) []Finding {
+	question := fmt.Sprintf("whether %s of %q stops clients", key, c.Entity)
+	return []Finding{NotChecked(name, "quota/"+c.Entity, question, "its value is not known until the apply.").Quietly()}
 }

@@ -20,6 +20,7 @@ const (
 	tombstoneRetention = "delete.retention.ms"
 	remoteStorage      = "remote.storage.enable"
 	deletesRemote      = "remote.log.delete.on.disable"
+	mskDisablePolicy   = "remote.log.msk.disable.policy" // only Amazon MSK has it
 	uncleanElection    = "unclean.leader.election.enable"
 )
 
@@ -109,19 +110,15 @@ func shorterTombstones(c ConfigChange) (Effect, bool) {
 	}, c.lowersForCompaction(tombstoneRetention)
 }
 
-// endOfTieredStorage: Kafka turns tiered storage off only together with the deletion of its records (KIP-950).
-func endOfTieredStorage(c ConfigChange) (Effect, bool) {
-	ends := c.isTiered() && !configset.IsTrue(c.will(remoteStorage))
-	return Effect{
-		Reason: "Kafka deletes all records in tiered storage.",
-		reach:  reach{by: byTier},
-	}, ends && mayBeTrue(c.will(deletesRemote))
-}
-
 // uncleanLeaders: a partition without a leader gets one that lacks the newest records, and the others truncate.
 func uncleanLeaders(c ConfigChange) (Effect, bool) {
+	reason := "If no replica in sync is alive, Kafka elects another one and deletes the records that it lacks."
+	if c.dialect.IgnoresUnclean {
+		reason = "With KRaft, the config has no effect before Kafka 3.9, and begins to work when you upgrade the controllers. " + reason
+	}
+
 	return Effect{
-		Reason:  "If no replica in sync is alive, Kafka elects another one and deletes the records that it lacks.",
+		Reason:  reason,
 		summary: uncleanElections,
 		reach:   reach{by: byElection},
 	}, !configset.IsTrue(c.was(uncleanElection)) && mayBeTrue(c.will(uncleanElection))
@@ -129,18 +126,21 @@ func uncleanLeaders(c ConfigChange) (Effect, bool) {
 
 // retention returns a limit before and after the change. It has no effect without "delete" in the policy.
 func (c ConfigChange) retention(key string) (was, will int64) {
+	policyWas, policyWill := c.policies()
+
 	was, will = math.MaxInt64, math.MaxInt64
-	if mayInclude(c.was(cleanupPolicy), "delete") && c.was(key) != Unknown {
+	if mayInclude(policyWas, "delete") && c.was(key) != Unknown {
 		was = limitOf(c.was(key))
 	}
-	if mayInclude(c.will(cleanupPolicy), "delete") {
+	if mayInclude(policyWill, "delete") {
 		will = limitOf(c.will(key))
 	}
 	return was, will
 }
 
 func (c ConfigChange) addsPolicy(item string) bool {
-	return !mayInclude(c.was(cleanupPolicy), item) && mayInclude(c.will(cleanupPolicy), item)
+	was, will := c.policies()
+	return !mayInclude(was, item) && mayInclude(will, item)
 }
 
 func (c ConfigChange) lowersForCompaction(key string) bool {

@@ -332,7 +332,7 @@ func lostAccess(use Use, plan string, got impact) Finding {
 }
 
 // ReadWithoutMembers returns the use of a topic by a group that has never had members, or false if nothing shows one. The
-// consumers of Flink and Spark choose their partitions themselves, and only commit offsets. Kafka does not show when
+// consumers of Flink choose their partitions themselves, and only commit offsets. Kafka does not show when
 // they did, but a record is older than the commit that follows it.
 func ReadWithoutMembers(group, topic string, committed map[int32]int64, writes Writes) (Use, bool) {
 	use := Use{Topic: topic, Group: group, HasNoMembers: true, IsDoubtful: true}
@@ -341,7 +341,7 @@ func ReadWithoutMembers(group, topic string, committed map[int32]int64, writes W
 	}
 
 	if slices.ContainsFunc(writes.Partitions, hasRead) {
-		use.Seen = fmt.Sprintf("Group %q has never had members, like one of Flink or Spark, and has read a record of "+
+		use.Seen = fmt.Sprintf("Group %q has never had members, like one of Flink, and has read a record of "+
 			"topic %q from the last hour.", group, topic)
 		return use, true
 	}

@@ -64,6 +64,7 @@ func (c *BrokerConfigs) record(f *Facts) {
 		c.inheritance.Brokers[id] = layersOf(broker.EntityConfigs)
 	}
 
+	c.inheritance.Dialect = f.ConfigDialect()
 	c.earlier = f.planBrokerEdit(c.inheritance.Planned)
 	c.inheritance.Others = c.earlier.ofBrokers
 }

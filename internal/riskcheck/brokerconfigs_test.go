@@ -91,7 +91,7 @@ func TestLossesOfBrokers(t *testing.T) {
 			for _, broker := range test.brokers {
 				change.Brokers = append(change.Brokers, Broker{EntityConfigs: broker})
 			}
-			change.record(new(Facts))
+			change.record(&Facts{kafka: newCluster()})
 
 			got := change.inheritance.DefaultLoss().Causes()
 			if got != strings.Join(test.want, "\n") {

@@ -31,9 +31,15 @@ func quotaValueCases() cases {
 	slowClient := func(id string) Quotas {
 		return setQuotas(kafkaapi.QuotaEntity{ClientID: id}, kafkaapi.Quotas{mutations: 0.001})
 	}
+	connections := func(address string, rate float64) Quotas {
+		return setQuotas(kafkaapi.QuotaEntity{IP: address}, kafkaapi.Quotas{"connection_creation_rate": rate})
+	}
+	zooKeeper := func(c *fakeCluster) { c.configDialect.HasZooKeeper = true }
 
 	return cases{
 		harm: scenarios{
+			"a first rate of 0":      {given: given{zooKeeper}, change: setQuota("app", rate, 0), want: want{harm("outage:quota/user=app")}},
+			"no connections at all":  {given: given{zooKeeper}, change: connections(kafkaapi.QuotaDefault, 0), want: want{harm("lockout:quota/ip=<default>")}},
 			"a rate below one batch": {change: setQuota("app", rate, 511), want: want{harm("outage:quota/user=app")}},
 			"a removal uncovers a low default": {
 				given:  given{hasQuota("app", rate, 1e6), hasQuota(everyUser, rate, 10)},
@@ -44,6 +50,11 @@ func quotaValueCases() cases {
 			"Terraform's client ID":      {change: slowClient("provider"), want: want{harm("lockout:quota/client-id=provider")}},
 		},
 		beside: scenarios{
+			"KRaft rejects 0":               {change: setQuota("app", rate, 0)},
+			"a removal without a default":   {given: given{zooKeeper, hasQuota("app", rate, 5)}, change: setQuotas(kafkaapi.QuotaEntity{User: "app"}, nil)},
+			"one address is blocked":        {given: given{zooKeeper}, change: connections("10.0.0.1", 0)},
+			"one connection each second":    {change: connections(kafkaapi.QuotaDefault, 1)},
+			"unknown connections on KRaft":  {change: connections(kafkaapi.QuotaDefault, math.NaN())},
 			"a rate of one batch":           {change: setQuota("app", rate, 512)},
 			"a low rate rises":              {given: given{hasQuota("app", rate, 10)}, change: setQuota("app", rate, 20)},
 			"the mutations of another user": {change: setQuota("app", mutations, 0.001)},
@@ -51,6 +62,9 @@ func quotaValueCases() cases {
 			"Terraform has its own quota":   {given: given{hasQuota("terraform", mutations, 10)}, change: setQuota(everyUser, mutations, 0.001)},
 		},
 		unread: scenarios{
+			"connections with ZooKeeper": {
+				given: given{zooKeeper}, change: connections(kafkaapi.QuotaDefault, math.NaN()), want: want{unchecked("lockout:quota/ip=<default>").quiet()},
+			},
 			"quotas":    {given: given{denied(readQuotas)}, change: setQuota("app", rate, 1e6), want: want{unchecked("outage:quota/user=app", reasonFor(readQuotas))}},
 			"the value": {change: setQuota("app", rate, math.NaN()), want: want{unchecked("outage:quota/user=app").quiet()}},
 		},

@@ -14,6 +14,7 @@ type cluster interface {
 	Cluster(ctx context.Context) (kafkaapi.Cluster, error)
 	Identity(ctx context.Context) kafkaapi.Identity
 	ACLDialect() kafkaapi.ACLDialect
+	ConfigDialect() kafkaapi.ConfigDialect
 	CapsMinInSync() bool
 	ForgetsTopicConfigs() (may, certainly bool)
 

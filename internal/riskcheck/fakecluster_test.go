@@ -29,7 +29,8 @@ type fakeCluster struct {
 	quotas           allQuotas
 	transactions     []kafkaapi.Transaction
 
-	dialect kafkaapi.ACLDialect
+	dialect       kafkaapi.ACLDialect
+	configDialect kafkaapi.ConfigDialect
 	// forgets has the results of ForgetsTopicConfigs.
 	forgets struct{ may, certainly bool }
 	// hidesUnknown says that Terraform may describe no other topics and transactional IDs than the existing ones.
@@ -95,6 +96,8 @@ func (c *fakeCluster) send(r request) error {
 
 func (c *fakeCluster) ACLDialect() kafkaapi.ACLDialect { return c.dialect }
 func (c *fakeCluster) CapsMinInSync() bool             { return true }
+
+func (c *fakeCluster) ConfigDialect() kafkaapi.ConfigDialect { return c.configDialect }
 
 func (c *fakeCluster) ForgetsTopicConfigs() (may, certainly bool) {
 	return c.forgets.may, c.forgets.certainly

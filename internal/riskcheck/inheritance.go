@@ -48,6 +48,11 @@ func (f *Facts) TopicConfigs(ctx context.Context, entity kafkaapi.Entity, edit r
 	return topic
 }
 
+// ConfigDialect returns how the cluster treats configs and quotas. Call it after a request has succeeded.
+func (f *Facts) ConfigDialect() risk.ConfigDialect {
+	return risk.ConfigDialect(f.kafka.ConfigDialect())
+}
+
 // brokersOf returns the brokers with a replica of a topic, and those with a replica of an offline partition.
 func brokersOf(topic kafkaapi.TopicDescription) (all, offline []int32) {
 	for _, p := range topic.Partitions {
@@ -84,6 +89,7 @@ func (f *Facts) BrokersOf(
 	reading.Wait()
 
 	inheritance = risk.Inheritance{Topic: described.Entity.Name, Own: base[risk.TopicLevel], Brokers: map[int32]risk.Layers{}}
+	inheritance.Dialect = f.ConfigDialect()
 	for i, id := range ids {
 		if found[i].IsDown {
 			down = append(down, id)

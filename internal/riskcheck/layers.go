@@ -87,9 +87,9 @@ func layersOf(described kafkaapi.EntityConfigs) risk.Layers {
 		for _, synonym := range config.Synonyms {
 			add(synonym.Source, key, milliseconds(synonym.Name, synonym.Value))
 		}
-	}
-	for key, value := range topicDefaults {
-		add(kafkaapi.SourceDefault, key, value)
+		if value, isOfTopics := risk.TieringDefault(key); isOfTopics {
+			add(kafkaapi.SourceDefault, key, value)
+		}
 	}
 
 	// The controller elects leaders, and never reads the configs of a node that is only a broker.
@@ -111,9 +111,6 @@ func levelOf(source kafkaapi.Source) risk.Level {
 		return risk.StaticLevel
 	}
 }
-
-// topicDefaults has Kafka's defaults of the configs that topics do not inherit from brokers.
-var topicDefaults = risk.Values{"remote.storage.enable": "false", "remote.log.delete.on.disable": "false"}
 
 // valuesOf returns the effective values. A broker reports no log.retention.ms if it has only log.retention.hours.
 func valuesOf(described []kafkaapi.Config) risk.Values {

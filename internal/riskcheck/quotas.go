@@ -46,7 +46,9 @@ func lowQuotas(ctx context.Context, f *Facts, q Quotas) []risk.Finding {
 
 	var findings []risk.Finding
 	for _, declared := range q.Declared {
-		findings = append(findings, effectOf(all, declared.Entity, declared.Quotas, f.Self(ctx)).Findings()...)
+		change := effectOf(all, declared.Entity, declared.Quotas, f.Self(ctx))
+		change.Dialect = f.ConfigDialect()
+		findings = append(findings, change.Findings()...)
 	}
 	return findings
 }
@@ -80,7 +82,7 @@ func limitedWriters(acls risk.ACLFacts, all allQuotas, e kafkaapi.QuotaEntity) m
 	byUser := map[string][]risk.ACL{}
 	for _, acl := range acls.Allows(principal, "Topic", "Write") {
 		user, isUser := strings.CutPrefix(acl.Principal, "User:")
-		hasOwnRate := all[kafkaapi.QuotaEntity{User: user}][risk.ProducerRate] > 0
+		_, hasOwnRate := all[kafkaapi.QuotaEntity{User: user}][risk.ProducerRate]
 		if isUser && (user == e.User || isDefault && !hasOwnRate) {
 			byUser[user] = append(byUser[user], acl)
 		}
@@ -142,12 +144,14 @@ func effectOf(all allQuotas, e kafkaapi.QuotaEntity, declared kafkaapi.Quotas, s
 			maps.Copy(change.Will, all[inherited])
 		}
 	}
+	maps.Copy(change.Was, all[e]) // precedence has no addresses
 	maps.Copy(change.Will, declared)
+	change.OfAllAddresses = e.IP == kafkaapi.QuotaDefault
 
 	change.LimitsSelf = slices.ContainsFunc(self.Users(), func(name string) bool {
 		order := precedence(name, self.ClientID)
 		i := slices.Index(order, e)
-		overrides := func(other kafkaapi.QuotaEntity) bool { return all[other][risk.MutationRate] > 0 }
+		overrides := func(other kafkaapi.QuotaEntity) bool { _, has := all[other][risk.MutationRate]; return has }
 		return name != "" && i >= 0 && !slices.ContainsFunc(order[:i], overrides)
 	})
 	return change

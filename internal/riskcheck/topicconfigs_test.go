@@ -76,6 +76,11 @@ func TestLossesOfATopic(t *testing.T) {
 		"tiered storage ends, and its records stay": {
 			before: append(tiered, atDefault("remote.log.delete.on.disable", "false")), change: configset.Change{Set: map[string]string{"remote.storage.enable": "false"}},
 		},
+		"tiered storage ends before Kafka 3.9": {
+			before: []kafkaapi.Config{aloneWith("remote.storage.enable", "true")}, change: configset.Change{Delete: []string{"remote.storage.enable"}},
+			want: []string{"remote.storage.enable: true -> false. Consumers lose the records that are only in tiered storage, so keep it enabled. " +
+				"To stop only the copying, you need Kafka 3.9 or later with KRaft."},
+		},
 		"tiered storage ends with capitals": {
 			before: append(tiered, atDefault("remote.log.delete.on.disable", "false")),
 			change: configset.Change{Set: map[string]string{"remote.storage.enable": "False", "remote.log.delete.on.disable": "True"}},

@@ -147,7 +147,7 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 	a.Plan(a.credential, nil).Diagnostics.None(t)
 }
 
-// Flink and Spark choose their partitions themselves, and commit offsets to a group that they never join.
+// The consumers of Flink choose their partitions themselves, and commit offsets to a group that they never join.
 func TestACLsOfAGroupWithoutMembers(t *testing.T) {
 	a := newApplication(t)
 	all := []*acctest.Resource{a.allow("Read", "Topic", a.topic), a.allow("Read", "Group", a.name), a.credential}

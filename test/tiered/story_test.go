@@ -13,7 +13,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/export"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/status"
@@ -24,6 +27,7 @@ import (
 var large = testbed.Records{Count: 12, Bytes: 900_000}
 
 func TestTieringIsTurnedOnAndOff(t *testing.T) {
+	testbed.Needs(t, testbed.TieredDisablement)
 	h := newHarness(t)
 	orders := h.create("orders", plain)
 	h.Cluster.ProduceRecords(t, orders.name, 1, large)
@@ -36,7 +40,6 @@ func TestTieringIsTurnedOnAndOff(t *testing.T) {
 	t.Log("A lower local retention deletes nothing, and brokers reject what tiered storage forbids.")
 	h.Plan(orders.resource, orders.with(configs{"local.retention.ms": "60000"})).Diagnostics.None(t)
 	h.Plan(orders.resource, orders.with(configs{"cleanup.policy": "compact"})).Diagnostics.Errors().Expect(t, "Remote log storage")
-	h.Plan(orders.resource, orders.config.With("config", plain)).Diagnostics.Errors().Expect(t, "remote.log.delete.on.disable")
 
 	t.Log("To stop copying keeps all records.")
 	stop := configs{"remote.log.copy.disable": "true", "local.retention.bytes": "-2"}
@@ -48,10 +51,76 @@ func TestTieringIsTurnedOnAndOff(t *testing.T) {
 	h.Apply(orders.resource, off).NoErrors(t)
 	h.Empty(orders.resource, off)
 
-	admin := h.Cluster.Admin(t)
+	h.waitStart(orders.name, 10)
+}
+
+func TestEndOfTieredStorageNeverPassesInSilence(t *testing.T) {
+	h := newHarness(t)
+	orders := h.create("orders", tiered)
+	h.Cluster.ProduceRecords(t, orders.name, 1, large)
+	h.Cluster.WaitLocalStart(t, 10, orders.name)
+
+	want := []string{"up to 10 records", "Kafka 3.9", "Risk: data_loss:" + orders.name}
+	if testbed.Has(testbed.TieredDisablement) {
+		want = []string{"rejected", "remote.log.delete.on.disable"}
+	}
+	for _, off := range []configs{plain, with(plain, configs{"remote.storage.enable": "false"})} {
+		h.Plan(orders.resource, orders.config.With("config", off)).Diagnostics.Errors().Expect(t, want...)
+	}
+	if testbed.Has(testbed.TieredDisablement) {
+		return
+	}
+
+	h.Provider["fail_on_risks"] = []string{}
+	h.Apply(orders.resource, orders.config.With("config", plain)).NoErrors(t)
+	if !testbed.Has(testbed.Quorum) {
+		t.Log("With ZooKeeper, a running broker of Kafka 3.9 stores the change and applies it at its next start.")
+		h.Cluster.Repair(t, 1)
+	}
+	h.waitUnreadable(orders.name)
+}
+
+// waitUnreadable waits until broker 1 no longer serves the first record of a topic.
+func (h harness) waitUnreadable(topic string) {
+	h.t.Helper()
+	first := kmsg.NewFetchRequestTopicPartition()
+	first.PartitionMaxBytes = mebibyte
+	request := kmsg.NewPtrFetchRequest()
+	request.Topics = []kmsg.FetchRequestTopic{{Topic: topic, Partitions: []kmsg.FetchRequestTopicPartition{first}}}
+	broker := h.Cluster.Client(h.t, kgo.MaxVersions(kversion.V3_0_0())).Broker(1) // later versions need the ID of the topic
+
+	h.WaitFor("the first record to be lost", func(ctx context.Context) error {
+		response, err := request.RequestWith(ctx, broker)
+		if err != nil {
+			return err
+		}
+		if p := response.Topics[0].Partitions[0]; p.ErrorCode != kerr.OffsetOutOfRange.Code {
+			return fmt.Errorf("the broker sends %d bytes and the code %d", len(p.RecordBatches), p.ErrorCode)
+		}
+		return nil
+	})
+}
+
+func TestTieredStorageDeletesWithAnEmptyPolicy(t *testing.T) {
+	testbed.Needs(t, testbed.TieredEmptyPolicy)
+	h := newHarness(t)
+	ledger := h.create("ledger", with(plain, configs{"cleanup.policy": ""}))
+	h.Cluster.ProduceRecords(t, ledger.name, 1, testbed.Records{Count: 3, Bytes: large.Bytes, Age: 30 * day})
+
+	on := ledger.with(configs{"remote.storage.enable": "true"})
+	h.Plan(ledger.resource, on).Diagnostics.One(t).Expect(t, "up to 3 records", "Risk: data_loss:"+ledger.name)
+
+	h.Provider["fail_on_risks"] = []string{}
+	h.Apply(ledger.resource, on).NoErrors(t)
+	h.waitStart(ledger.name, 3)
+}
+
+func (h harness) waitStart(topic string, offset int64) {
+	h.t.Helper()
+	admin := h.Cluster.Admin(h.t)
 	h.WaitFor("Kafka to delete the records that the plan has counted", func(ctx context.Context) error {
-		starts, err := admin.ListStartOffsets(ctx, orders.name)
-		if start, _ := starts.Lookup(orders.name, 0); start.Offset != 10 {
+		starts, err := admin.ListStartOffsets(ctx, topic)
+		if start, _ := starts.Lookup(topic, 0); start.Offset != offset {
 			return errors.Join(err, fmt.Errorf("the log begins at %d", start.Offset))
 		}
 		return nil

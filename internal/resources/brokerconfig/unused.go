@@ -286,7 +286,7 @@ func (k plannedKey) ofController() string {
 		return ""
 	}
 	return "Only the active controller reads it, and it ignores the value of any other node. " +
-		"Set it with cluster_default = true, or for a topic."
+		"Set it with cluster_default = true, or for a topic. With KRaft, that needs Kafka 3.9 or later."
 }
 
 // overriddenByListeners: the general number of network threads is only the default for listeners.

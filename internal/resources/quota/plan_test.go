@@ -94,18 +94,26 @@ func TestPrefixOfACLsIsAWarning(t *testing.T) {
 func TestPlanShowsWhatBrokersReject(t *testing.T) {
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	alice := values{"user": t.Name()}
+	fraction := "fractional"
+	if !testbed.Has(testbed.Quorum) {
+		fraction = "must be a LONG"
+	}
+
 	for name, c := range map[string]struct {
 		config      values
 		path, words string
 	}{
 		"zero":         {declare(alice, values{"producer_byte_rate": 0}), `config["producer_byte_rate"]`, "must be greater than 0"},
-		"fraction":     {declare(alice, values{"producer_byte_rate": 1000.5}), `config["producer_byte_rate"]`, "fractional"},
+		"fraction":     {declare(alice, values{"producer_byte_rate": 1000.5}), `config["producer_byte_rate"]`, fraction},
 		"unknown name": {declare(alice, values{"producer_rate": 1000}), `config["producer_rate"]`, "producer_rate"},
 		"for a user":   {declare(values{"ip": "10.0.0.1"}, values{"producer_byte_rate": 1000}), `config["producer_byte_rate"]`, "producer_byte_rate"},
 		"no address":   {declare(values{"ip": "no.such.host.invalid"}, values{"connection_creation_rate": 10}), "entity", "no.such.host.invalid"},
 		"old form":     {ofType("ip", "no.such.host.invalid", values{"connection_creation_rate": 10}), "entity_name", "no.such.host.invalid"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "zero" {
+				testbed.Needs(t, testbed.Quorum)
+			}
 			h := h.For(t)
 			got := h.Plan(h.Resource(kafkaQuota), c.config).Diagnostics.One(t)
 			if got.Expect(t, c.words, "nothing was written"); got.Path != c.path {

@@ -28,3 +28,18 @@ func TestOutageAndLockoutByQuotas(t *testing.T) {
 	h.Destroy(exception).Warning(t, "Quota of").Expect(t, "10 bytes per second", "Risk: outage:quota/user="+name+"_client-id=web")
 	h.Destroy(tiny).None(t)
 }
+
+func TestOutageAndLockoutByQuotasOfZero(t *testing.T) {
+	testbed.Needs(t, testbed.ZeroQuotas)
+	h, name := acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)
+	h.Provider["client_id"] = name
+	plan := func(part, name, key string) acctest.Diagnostics {
+		return h.Plan(h.Resource(kafkaQuota), values{"entity": values{part: name}, "config": values{key: 0}}).Diagnostics
+	}
+
+	plan("ip", "<default>", "connection_creation_rate").OneWarning(t).Expect(t, "Risk: lockout:quota/ip=<default>")
+	plan("ip", "127.0.0.62", "connection_creation_rate").None(t)
+	plan("client_id", name, "controller_mutation_rate").OneWarning(t).Expect(t, "Risk: lockout:")
+	plan("client_id", name, "producer_byte_rate").OneWarning(t).Expect(t, "Risk: outage:")
+	plan("client_id", name, "request_percentage").OneWarning(t).Expect(t, "one second")
+}

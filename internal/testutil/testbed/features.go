@@ -23,9 +23,11 @@ var (
 	ZeroQuotas        = Feature{"quotas of 0", 2, 6, ZooKeeper}
 	ClientMetrics     = Feature{"client metrics subscriptions", 3, 7, KRaft}
 	TieredDisablement = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
+	UncleanByQuorum   = Feature{"unclean elections by a controller quorum", 3, 9, KRaft}
 	GroupConfigs      = Feature{"group configs", 4, 0, KRaft}
 	FencedBrokers     = Feature{"the list of fenced brokers", 4, 0, KRaft}
 	TwoPhaseCommit    = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
+	TieredEmptyPolicy = Feature{"tiered storage with an empty cleanup.policy", 4, 2, KRaft}
 	Cordons           = Feature{"cordoned log directories", 4, 3, KRaft}
 	AddressRanges     = Feature{"address ranges in ACLs", 4, 4, KRaft}
 )
