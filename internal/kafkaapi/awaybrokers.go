@@ -5,7 +5,9 @@ package kafkaapi
 import (
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,13 +15,15 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
-// BrokersAwayError means that Kafka has rejected new partitions only because brokers are shutting down or are down.
+// BrokersAwayError means that Kafka cannot create new partitions only because brokers are shutting down or are down.
 // Nothing was written, and the same request works later. It matches no other error, so nothing takes it for an invalid one.
 type BrokersAwayError struct {
 	// MayBeDown says that the brokers may have stopped, which can last. A controlled shutdown ends by itself.
 	MayBeDown bool
 
+	// rejected is nil if CheckLeaders has found the cause, and finding is then its sentence.
 	rejected *Error
+	finding  string
 	// timedOut says that AwaitBrokers has waited in vain.
 	timedOut bool
 }
@@ -32,10 +36,16 @@ func (e *BrokersAwayError) Error() string {
 	if e.timedOut {
 		state += ", and that lasted until the timeout"
 	}
+	if e.rejected == nil {
+		return state + ". " + e.finding
+	}
 	return state + ". Kafka says: " + e.rejected.Error()
 }
 
 func (e *BrokersAwayError) remedy() string {
+	if e.rejected == nil {
+		return "Assign the partition to a running broker, or start one of its brokers; nothing was written."
+	}
 	if e.MayBeDown {
 		return "Start these brokers, or wait until they are back, and run it again."
 	}
@@ -68,6 +78,35 @@ func (c *Client) BlameAwayBrokers(ctx context.Context, err error) error {
 		return &BrokersAwayError{rejected: rejected}
 	}
 	return err
+}
+
+// CheckLeaders returns a *BrokersAwayError if a partition of a new topic has no live broker. KRaft rejects such a
+// topic. With ZooKeeper, Kafka stores it and starts only its other partitions.
+func (c *Client) CheckLeaders(ctx context.Context, t NewTopic) error {
+	if len(t.Assignment) == 0 {
+		return nil
+	}
+	brokers, complete, err := c.RegisteredBrokers(ctx)
+	if err != nil || !c.Abilities().RejectsLikeKafka {
+		return err
+	}
+	return leaderless(t.Assignment, brokers, complete)
+}
+
+// leaderless skips the partitions with a broker that certainly does not exist, because no wait helps them.
+func leaderless(assignment [][]int32, brokers []Broker, complete bool) error {
+	isNotDown := func(id int32) bool {
+		broker, isListed := find(brokers, func(b Broker) bool { return b.ID == id })
+		return isListed && !broker.Fenced || !isListed && complete
+	}
+
+	for partition, replicas := range assignment {
+		if !slices.ContainsFunc(replicas, isNotDown) {
+			return &BrokersAwayError{MayBeDown: true, finding: fmt.Sprintf(
+				"Partition %d has the replicas %v, and no running broker has such an ID", partition, replicas)}
+		}
+	}
+	return nil
 }
 
 // AwaitBrokers repeats a write of new partitions while brokers are away, until the context ends.

@@ -82,6 +82,12 @@ func (c *Client) create(ctx context.Context, t creation) error {
 	if err := checkAlteration(Alteration{Entity: Topic(t.Name), Set: t.Configs}, map[Entity]bool{}); err != nil {
 		return err
 	}
+	if !c.transport.IsKRaft() { // also before the first connection
+		if err := c.CheckLeaders(ctx, t.NewTopic); err != nil {
+			return err
+		}
+	}
+
 	err, timeout := c.creations.Do(ctx, t)
 	if timeout != nil && (t.validateOnly() || !t.created.Load()) {
 		return timeout

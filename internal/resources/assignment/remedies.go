@@ -157,9 +157,12 @@ func describe(o reassign.Outcome) string {
 func (f Fields) PathOf(err error) (at path.Path, ok bool) {
 	var rejected *kafkaapi.Error
 	var tooFew *placement.TooFewBrokersError
+	var away *kafkaapi.BrokersAwayError
 	switch {
 	case errors.As(err, &tooFew):
 		return path.Root(attrReplicationFactor), true
+	case errors.As(err, &away) && !f.Assignment.IsNull():
+		return path.Root(attrAssignment), true
 	case !errors.Is(err, kafkaapi.ErrInvalidReplicas) && !errors.Is(err, kafkaapi.ErrTooManyPartitions):
 		return path.Empty(), false
 	case !f.Assignment.IsNull():

@@ -27,6 +27,9 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	replaces := compared(replaced.Name) == compared(t.Name)
 	declared, known := t.Configs.Declared()
 	planned, underItsName, err := r.askBrokers(ctx, t, replaces)
+	if diagnostics.IsNotValidated(err) {
+		err = cmp.Or(r.run.Kafka.CheckLeaders(ctx, planned), err)
+	}
 	err = r.run.Kafka.BlameAwayBrokers(ctx, err)
 	if waits := r.replicas.WarnOfAwayBrokers(t.Name, err); waits != nil {
 		diags, err = waits, nil
