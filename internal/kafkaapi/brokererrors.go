@@ -147,11 +147,16 @@ func newError(op api, e Entity, code int16, message string, keys []string) *Erro
 		// Some controllers send a dump of the request, with the addresses of clients and brokers.
 		message = ""
 	}
+	message = resourcePrefix.ReplaceAllString(message, "")
+
 	return &Error{
 		Operation: op.name, Entity: e, Code: code, CodeName: transport.CodeName(code), Message: message,
 		Key: keyNamed(message, keys), Permission: op.missingPermission(code, e), forwarded: op.forwarded,
 	}
 }
+
+// resourcePrefix matches the name of the object in Java's notation, with which brokers with ZooKeeper begin a rejection.
+var resourcePrefix = regexp.MustCompile(`^Invalid config value for resource ConfigResource\(type=\w+, name='[^']*'\): `)
 
 // errMissing: the response says nothing about an entity in the request.
 var errMissing = errors.New("not in the response")
