@@ -286,43 +286,31 @@ func TestPolicyViolation(t *testing.T) {
 // With KRaft, writes to many topics go to several brokers. With ZooKeeper they go to one, because
 // it replaces all configs of a topic with those that it has read. Only a slow response changes that broker.
 func TestWritesAreSpreadOnKRaftAlone(t *testing.T) {
-	for name, tt := range map[string]struct {
-		cluster func(*testing.T) *testbed.Cluster
-		spread  bool
-	}{
-		"KRaft": {func(t *testing.T) *testbed.Cluster { return testbed.Shared(t) }, true},
-		"ZooKeeper": {func(t *testing.T) *testbed.Cluster {
-			return testbed.Own(t, testbed.Options{Version: "3.9.2", Mode: testbed.ZooKeeper, Brokers: 2})
-		}, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			cluster := tt.cluster(t)
-			topics := cluster.UniqueTopics(t, 60)
-			recorder := testbed.Record(t, cluster)
-			c := newTestClient(t, Options{BootstrapServers: recorder.BootstrapServers()})
-			var slow atomic.Int32
-			side(10, topics, func(topic string) {
-				for _, value := range []string{"1000", "2000"} {
-					start := time.Now()
-					if err := alterOne(t.Context(), c, Alteration{Entity: Topic(topic), Set: map[string]string{"flush.ms": value}}, false); err != nil {
-						t.Error(err)
-					}
-					if time.Since(start) >= time.Second {
-						slow.Add(1)
-					}
-				}
-			})
-			over := map[int]int{}
-			for _, write := range recorder.Writes() {
-				over[write.Broker]++
+	cluster, spread := testbed.Shared(t), testbed.Has(testbed.Quorum)
+	topics := cluster.UniqueTopics(t, 60)
+	recorder := testbed.Record(t, cluster)
+	c := newTestClient(t, Options{BootstrapServers: recorder.BootstrapServers()})
+	var slow atomic.Int32
+	side(10, topics, func(topic string) {
+		for _, value := range []string{"1000", "2000"} {
+			start := time.Now()
+			if err := alterOne(t.Context(), c, Alteration{Entity: Topic(topic), Set: map[string]string{"flush.ms": value}}, false); err != nil {
+				t.Error(err)
 			}
-			if c.spreadsWrites() != tt.spread {
-				t.Errorf("The client spreads writes: %t", c.spreadsWrites())
+			if time.Since(start) >= time.Second {
+				slow.Add(1)
 			}
-			if len(over) == 0 || slow.Load() == 0 && (len(over) > 1) != tt.spread {
-				t.Errorf("Writes by broker: %v", over)
-			}
-		})
+		}
+	})
+	over := map[int]int{}
+	for _, write := range recorder.Writes() {
+		over[write.Broker]++
+	}
+	if c.spreadsWrites() != spread {
+		t.Errorf("The client spreads writes: %t", c.spreadsWrites())
+	}
+	if len(over) == 0 || slow.Load() == 0 && (len(over) > 1) != spread {
+		t.Errorf("Writes by broker: %v", over)
 	}
 }
 

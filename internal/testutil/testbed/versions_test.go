@@ -14,47 +14,34 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Each version with fallbacks can start, respond, be recorded, restart a broker, and stop.
-func TestOldVersions(t *testing.T) {
-	for _, tt := range []struct {
-		version string
-		mode    Mode
-		// lacks is the key of an API that the version does not support. has is the newest API that
-		// it supports.
-		lacks, has int16
-	}{
-		{"3.9.2", KRaft, 83, 74},
-		{"3.9.2", ZooKeeper, 55, 44},
-		{"2.2.2", ZooKeeper, 44, 43},
-	} {
-		t.Run(tt.version+" "+string(tt.mode), func(t *testing.T) {
-			c := Own(t, Options{Version: tt.version, Mode: tt.mode, Brokers: 2, Policy: true})
-			ctx := context.Background()
-			metadata, err := c.Admin(t).BrokerMetadata(ctx)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if metadata.Cluster != c.ClusterID() || !slices.Equal(metadata.Brokers.NodeIDs(), []int32{1, 2}) {
-				t.Errorf("cluster %s with brokers %v, want %s with 1 and 2", metadata.Cluster, metadata.Brokers.NodeIDs(), c.ClusterID())
-			}
-			checkOffered(ctx, t, c, tt.lacks, tt.has)
-			checkSaysVersion(t, c, tt.version)
-			checkRecorded(ctx, t, c)
-			t.Run("stop and restart", func(t *testing.T) { checkRestart(ctx, t, c, c.Stop, c.UniqueTopic(t, 3, 2)) })
-			t.Run("add a broker", func(t *testing.T) { checkAddBroker(ctx, t, c) })
-			pids := []int{}
-			for _, n := range c.nodes {
-				pids = append(pids, n.pid())
-			}
-			if err := c.end(); err != nil {
-				t.Fatal(err)
-			}
-			for _, pid := range pids {
-				if alive(pid) {
-					t.Errorf("process %d still runs", pid)
-				}
-			}
-		})
+// The oldest version can start, respond, be recorded, restart a broker, and stop.
+func TestOldestVersion(t *testing.T) {
+	const version = "2.2.2"
+	c := Own(t, Options{Version: version, Mode: ZooKeeper, Brokers: 2, Policy: true})
+	ctx := context.Background()
+	metadata, err := c.Admin(t).BrokerMetadata(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if metadata.Cluster != c.ClusterID() || !slices.Equal(metadata.Brokers.NodeIDs(), []int32{1, 2}) {
+		t.Errorf("cluster %s with brokers %v, want %s with 1 and 2", metadata.Cluster, metadata.Brokers.NodeIDs(), c.ClusterID())
+	}
+	checkOffered(ctx, t, c, kmsg.IncrementalAlterConfigs.Int16(), kmsg.ElectLeaders.Int16())
+	checkSaysVersion(t, c, version)
+	checkRecorded(ctx, t, c)
+	t.Run("stop and restart", func(t *testing.T) { checkRestart(ctx, t, c, c.Stop, c.UniqueTopic(t, 3, 2)) })
+	t.Run("add a broker", func(t *testing.T) { checkAddBroker(ctx, t, c) })
+	pids := []int{}
+	for _, n := range c.nodes {
+		pids = append(pids, n.pid())
+	}
+	if err := c.end(); err != nil {
+		t.Fatal(err)
+	}
+	for _, pid := range pids {
+		if alive(pid) {
+			t.Errorf("process %d still runs", pid)
+		}
 	}
 }
 
