@@ -90,7 +90,7 @@ var reassignmentJSONDecode = pureFunction{
 		Summary: "Decodes replica assignments of kafka-reassign-partitions.sh",
 		MarkdownDescription: "Returns the assignments in a JSON document of Kafka's tool `kafka-reassign-partitions.sh`, by topic. You can also pass the complete output " +
 			"of the tool: with `--generate`, the function returns the proposed assignments, not the current ones.\n\n" +
-			"!> **Note:** The function ignores `log_dirs`, so no replica moves between the disks of a broker. Before you remove a disk, " +
+			"!> **Warning:** The function ignores `log_dirs`, so no replica moves between the disks of a broker. Before you remove a disk, " +
 			"empty it with Kafka's tool. The `check` block of the example warns if the document names a directory. The function " +
 			"accepts such a document, because the tool also writes directories into its output for a rollback.\n\n" +
 			"~> **Note:** The output of `--execute` contains the assignments from **before** the reassignment, for a rollback. " +
