@@ -4,6 +4,7 @@ package topic_test
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"strings"
 	"sync"
@@ -116,13 +117,16 @@ func TestCreateWaitsForTheQuotaOfTheController(t *testing.T) {
 	b.Provider["plan_validation"] = "off" // after a rejected validation, the write would wait before its first try
 	quota := b.Create("kafka_quota", values{"entity": values{"client_id": b.topic}, "config": values{"controller_mutation_rate": 1}})
 	defer b.Destroy(quota)
-	large, small := values{"name": b.topic, "partitions": 14, "replication_factor": 1, "deletion_protection": false}, values{"name": b.topic + "-2", "partitions": 1, "replication_factor": 1}
-	b.Apply(b.Resource(kafkaTopic), large)
-	b.Requests.Reset()
-	b.Apply(b.Resource(kafkaTopic), small)
-	if n := len(b.Requests.Writes()); n < 2 {
-		t.Errorf("%d CreateTopics, want a repeated one:\n%s", n, b.Requests)
-	}
+
+	// Each topic overdraws the quota, so it delays the next one. With ZooKeeper, the quota may not be in effect yet.
+	b.WaitFor("a repeated CreateTopics", func(context.Context) error {
+		b.Requests.Reset()
+		b.Apply(b.Resource(kafkaTopic), values{"name": b.topic + "-" + rand.Text()[:8], "partitions": 14, "replication_factor": 1})
+		if len(b.Requests.Writes()) < 2 {
+			return fmt.Errorf("the requests were:\n%s", b.Requests)
+		}
+		return nil
+	})
 }
 
 // If the response to a create is lost, the topic is in the state and not an error of the next plan.

@@ -21,7 +21,7 @@ import (
 // the plan has a warning and the apply goes on.
 func TestAccTopicConfig_oneOfManyIsRejected(t *testing.T) {
 	t.Parallel()
-	const count, refused = 200, 137
+	const count, refused = 40, 27 // Terraform applies ten at a time
 	w := cli.New(t)
 	cluster := testbed.Shared(t)
 	admin := cluster.Admin(t)
