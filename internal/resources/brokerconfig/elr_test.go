@@ -16,6 +16,7 @@ import (
 
 // With eligible leader replicas, Kafka sets min.insync.replicas on the cluster default (KIP-966).
 func TestMinInsyncReplicasOfKafkaStays(t *testing.T) {
+	testbed.Needs(t, testbed.EligibleLeaders)
 	h := newHarness(t)
 	r := h.Resource(typeName)
 	for _, config := range []any{nil, configs{"log.segment.delete.delay.ms": "86400000"}, configs{"log.segment.delete.delay.ms": "3600000"}, configs{}} {
@@ -28,6 +29,7 @@ func TestMinInsyncReplicasOfKafkaStays(t *testing.T) {
 
 // The plan warns that the value stays when it is no longer declared, and the apply succeeds.
 func TestDeclaredMinInsyncReplicasCannotBeReset(t *testing.T) {
+	testbed.Needs(t, testbed.EligibleLeaders)
 	h := newHarness(t)
 	with, without := ofDefault(configs{minInSyncReplicas: "2", "log.segment.delete.delay.ms": "86400000"}), ofDefault(configs{"log.segment.delete.delay.ms": "86400000"})
 	r := h.Resource(typeName)
@@ -62,6 +64,7 @@ func TestDeclaredMinInsyncReplicasCannotBeReset(t *testing.T) {
 
 // Without the feature, min.insync.replicas is a config like any other.
 func TestMinInsyncReplicasWithoutEligibleLeaderReplicas(t *testing.T) {
+	testbed.Needs(t, testbed.EligibleLeaders)
 	cluster := testbed.Own(t, testbed.Options{Brokers: 1})
 	h := newHarnessOn(t, cluster)
 	h.disableFeature("eligible.leader.replicas.version")

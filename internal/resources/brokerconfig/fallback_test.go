@@ -89,6 +89,7 @@ func TestHiddenValueThatWouldBeLostIsAnError(t *testing.T) {
 }
 
 func TestMinInsyncReplicasOfKafkaIsSentWithAllConfigs(t *testing.T) {
+	testbed.Needs(t, testbed.EligibleLeaders)
 	h := newHarness(t)
 	h.withoutIncremental()
 	config := ofDefault(configs{"log.segment.delete.delay.ms": "86400000"})

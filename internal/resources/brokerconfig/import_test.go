@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // Brokers and the cluster default are imported by id and by identity.
@@ -89,5 +90,9 @@ func TestInvalidImportIDIsAnError(t *testing.T) {
 func TestImportOfAnAbsentBrokerIsAnError(t *testing.T) {
 	h := newHarness(t)
 	got := h.Walk().Import(h.Resource(typeName), "77").One(t)
+	if !testbed.Has(testbed.FencedBrokers) {
+		got.Expect(t, "broker 77 is not among the live brokers", "correct its id")
+		return
+	}
 	got.Expect(t, "Cannot import the configs of broker 77", "The cluster has no broker 77")
 }

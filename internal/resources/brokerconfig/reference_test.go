@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // Brokers look for the config providers of references (KIP-297) among the same configs. The keys of
 // a provider are unknown to brokers, so they are declared in a sensitive map.
 func TestConfigProviderReferencesCanBeDeclared(t *testing.T) {
+	testbed.Needs(t, testbed.DescribedProviders)
 	h := newHarness(t)
 	file := filepath.Join(t.TempDir(), "secrets.properties")
 	if err := os.WriteFile(file, []byte("password="+topSecret+"\ndelay=86400000\n"), 0o600); err != nil {

@@ -4,9 +4,11 @@ package brokerconfig_test
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 const correct = " Correct the configuration; nothing was written."
@@ -43,14 +45,25 @@ var rejected = map[string]struct {
 		"INVALID_CONFIG: Broker-level min.insync.replicas cannot be altered while ELR is enabled."},
 }
 
+var scalaSet = regexp.MustCompile(`(?:Hash)?Set\((.*?)\)`)
+
+// inJavaNotation rewrites the sets in a message of Kafka 3.
+func inJavaNotation(d acctest.Diagnostic) acctest.Diagnostic {
+	d.Detail = scalaSet.ReplaceAllString(d.Detail, "[$1]")
+	return d
+}
+
 // The error has the path of the key and the broker's message, and nothing is written.
 func TestRejectedConfigIsAnErrorOfThePlan(t *testing.T) {
 	for name, c := range rejected {
 		t.Run(name, func(t *testing.T) {
+			if c.config[minInSyncReplicas] != "" {
+				testbed.Needs(t, testbed.EligibleLeaders)
+			}
 			h := newHarness(t)
 			r := h.Resource(typeName)
 			want := acctest.Diagnostic{Path: c.path, Summary: fmt.Sprintf("Kafka rejected the planned create of the configs of %s", c.entity.String()), Detail: c.detail + correct}
-			if got := h.Plan(r, declare(c.entity, c.config)).Diagnostics.One(t); got != want {
+			if got := h.Plan(r, declare(c.entity, c.config)).Diagnostics.One(t); inJavaNotation(got) != want {
 				t.Errorf("Create: %s\nwant %s", got, want)
 			}
 			if n := len(h.Requests.Writes()); n != 0 {
@@ -58,7 +71,7 @@ func TestRejectedConfigIsAnErrorOfThePlan(t *testing.T) {
 			}
 			h.SetUp(r, declare(c.entity, configs{"log.roll.jitter.ms": "9000"}))
 			want.Summary = fmt.Sprintf("Kafka rejected the planned update of the configs of %s", c.entity.String())
-			if got := h.Plan(r, declare(c.entity, c.config)).Diagnostics.One(t); got != want {
+			if got := h.Plan(r, declare(c.entity, c.config)).Diagnostics.One(t); inJavaNotation(got) != want {
 				t.Errorf("Update: %s\nwant %s", got, want)
 			}
 			if n := len(h.Requests.Writes()); n != 0 {
@@ -73,6 +86,9 @@ func TestRejectedConfigIsAnErrorOfThePlan(t *testing.T) {
 func TestRejectedConfigIsTheSameErrorAtApply(t *testing.T) {
 	for name, c := range rejected {
 		t.Run(name, func(t *testing.T) {
+			if c.config[minInSyncReplicas] != "" {
+				testbed.Needs(t, testbed.EligibleLeaders)
+			}
 			h := newHarness(t)
 			h.Provider["plan_validation"] = "off"
 			r := h.Resource(typeName)
@@ -81,7 +97,7 @@ func TestRejectedConfigIsTheSameErrorAtApply(t *testing.T) {
 				p := h.Plan(r, declare(c.entity, c.config))
 				p.Expect(t, action, "config", c.config)
 				want.Summary = fmt.Sprintf("Cannot %s the configs of %s", action, c.entity.String())
-				if got := h.ApplyPlan(p).One(t); got != want {
+				if got := h.ApplyPlan(p).One(t); inJavaNotation(got) != want {
 					t.Errorf("%s\nwant %s", got, want)
 				}
 				h.Apply(r, declare(c.entity, configs{"log.roll.jitter.ms": "9000"}))
@@ -100,7 +116,7 @@ func TestRejectedConfigIsAWarningWithPlanValidationWarn(t *testing.T) {
 	r := h.Resource(typeName)
 	p := h.Plan(r, ofBroker(1, configs{"log.dirs": "/elsewhere"}))
 	want := rejected["read-only"]
-	if got := p.Diagnostics.OneWarning(t); got.Path != want.path || got.Detail != want.detail+correct {
+	if got := p.Diagnostics.OneWarning(t); got.Path != want.path || inJavaNotation(got).Detail != want.detail+correct {
 		t.Errorf("%s", got)
 	}
 	h.ApplyPlan(p).One(t)

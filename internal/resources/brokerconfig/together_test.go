@@ -244,6 +244,7 @@ func TestDefaultOfAnUnreachableBrokerIsUnknown(t *testing.T) {
 }
 
 func TestUncleanElectionsOfOneBrokerGetOneWarning(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	h := newHarness(t)
 	unclean := configs{"unclean.leader.election.enable": "true"}
 	h.Plan(h.Resource(typeName), ofBroker(1, unclean)).Diagnostics.OneWarning(t).Expect(t, "will have no effect")

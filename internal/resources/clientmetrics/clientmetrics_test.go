@@ -19,7 +19,7 @@ type (
 func of(name string, config any) values { return values{"name": name, "config": config} }
 
 func TestLifeCycle(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	subscription := acctest.ClientMetrics(testbed.UniqueName(t))
 	r := h.Resource(typeName)
 	config := of(subscription.Name, configs{"metrics": "*", "interval.ms": "60000"})
@@ -45,7 +45,7 @@ func TestLifeCycle(t *testing.T) {
 
 // Kafka does not keep a subscription without configs.
 func TestSubscriptionWithoutConfigsDoesNotExist(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	name := testbed.UniqueName(t)
 	config := of(name, configs{"metrics": "*"})
 	h.Walk().Import(h.Resource(typeName), name).One(t).Expect(t, `There is no client metrics subscription "`+name+`"`)
@@ -69,7 +69,7 @@ func TestSubscriptionWithoutConfigsDoesNotExist(t *testing.T) {
 
 // An invalid value is an error of the plan on its key, also where the brokers do not name the key.
 func TestInvalidConfigIsAnErrorOfThePlan(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	for _, c := range []struct {
 		key, value string
 		says       []string
@@ -93,7 +93,7 @@ func TestInvalidConfigIsAnErrorOfThePlan(t *testing.T) {
 }
 
 func TestPlanWarnsIfNoMetricsAreSelected(t *testing.T) {
-	h, name := acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)
+	h, name := newHarness(t), testbed.UniqueName(t)
 	warned := func(p *acctest.Plan) {
 		t.Helper()
 		p.Diagnostics.OneWarning(t).Expect(t, `"`+name+`" selects no metrics`, "* for all metrics")
@@ -110,7 +110,7 @@ func TestPlanWarnsIfNoMetricsAreSelected(t *testing.T) {
 // The new subscription exists before the former one is deleted, so that clients send metrics all the
 // time.
 func TestRenameIsAnUpdate(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	former, next := acctest.ClientMetrics(testbed.UniqueName(t)), acctest.ClientMetrics(testbed.UniqueName(t))
 	r := h.Create(typeName, of(former.Name, configs{"metrics": "*"}))
 	p := h.Plan(r, of(next.Name, configs{"metrics": "*"}))
@@ -122,7 +122,7 @@ func TestRenameIsAnUpdate(t *testing.T) {
 }
 
 func TestTwoResourcesCannotManageOneSubscription(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	w := h.Walk()
 	w.Plan(h.Resource(typeName), of("all", configs{"metrics": "*"})).Diagnostics.None(t)
 	w.Plan(h.Resource(typeName), of("all", configs{"metrics": "*"})).Diagnostics.One(t).Expect(t, `the configs of client metrics subscription "all"`, typeName)

@@ -18,7 +18,7 @@ import (
 // The test begins with the example of the documentation, under a name of its own.
 func TestAccClientMetricsConfig_standard(t *testing.T) {
 	const address = typeName + ".producers"
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	subscription := acctest.ClientMetrics(testbed.UniqueName(t))
 
 	example := func(file string) string {

@@ -18,6 +18,7 @@ import (
 type values = acctest.Values
 
 func TestConfigsAreAsAnotherClientDescribesThem(t *testing.T) {
+	testbed.Needs(t, testbed.GroupConfigs)
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	name := testbed.UniqueName(t)
 	h.Cluster.CreateTopic(t, name, 1, 1, map[string]string{"retention.ms": "3600000", "leader.replication.throttled.replicas": ""})

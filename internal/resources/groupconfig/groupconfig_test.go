@@ -24,7 +24,7 @@ func of(group string, config any) values { return values{"group": group, "config
 
 // A group without members has configs, too.
 func TestLifeCycle(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	group := acctest.Group(testbed.UniqueName(t))
 	r := h.Resource(typeName)
 	h.Apply(r, of(group.Name, configs{session: "50000"})).None(t)
@@ -45,7 +45,7 @@ func TestLifeCycle(t *testing.T) {
 
 // With ignore_changes = [config], another group gets the configs that the plan shows.
 func TestIgnoredChangesAreNotWrittenToAnotherGroup(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	former, next := acctest.Group(testbed.UniqueName(t)), acctest.Group(testbed.UniqueName(t))
 	r := h.Create(typeName, of(former.Name, configs{session: "50000"}))
 	h.ChangeConfigs(former, acctest.Change{session: "52000"})
@@ -57,7 +57,7 @@ func TestIgnoredChangesAreNotWrittenToAnotherGroup(t *testing.T) {
 }
 
 func TestDriftIsShownAndRepaired(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	group := acctest.Group(testbed.UniqueName(t))
 	config := of(group.Name, configs{session: "50000"})
 	r := h.Create(typeName, config)
@@ -77,7 +77,7 @@ func TestDriftIsShownAndRepaired(t *testing.T) {
 
 // A destroy keeps the configs of another tool.
 func TestUnmanagedConfigsStay(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	group := acctest.Group(testbed.UniqueName(t))
 	h.ChangeConfigs(group, acctest.Change{heartbeat: "6000"})
 	r := h.Create(typeName, of(group.Name, configs{session: "50000"}).With("unmanaged_keys", []string{"*.heartbeat.*"}))
@@ -88,7 +88,7 @@ func TestUnmanagedConfigsStay(t *testing.T) {
 
 // Brokers reject invalid configs at plan, and the error is on the key.
 func TestBrokersValidateThePlan(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	for name, c := range map[string]struct {
 		key, value string
 		says       []string
@@ -111,7 +111,7 @@ func TestBrokersValidateThePlan(t *testing.T) {
 
 // Kafka does not restrict group ids.
 func TestAnyGroupIDWorks(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	for _, odd := range []string{"a b|c,d=e/f", "größe-✓", `"quoted" \ and more`, " *", "${name}%{if}"} {
 		t.Run(odd, func(t *testing.T) {
 			h, name := h.For(t), odd+testbed.UniqueName(t)
@@ -132,7 +132,7 @@ func TestAnyGroupIDWorks(t *testing.T) {
 
 // The new group has its configs before the former one loses them.
 func TestChangedGroupIDIsAnUpdate(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	former, next := acctest.Group(testbed.UniqueName(t)), acctest.Group(testbed.UniqueName(t))
 	r := h.Create(typeName, of(former.Name, configs{session: "50000"}))
 	config := of(next.Name, configs{session: "50000"})
@@ -161,7 +161,7 @@ func TestChangedGroupIDIsAnUpdate(t *testing.T) {
 
 // Two resources exchange their groups in one apply. Each group has its configs afterwards.
 func TestSwappedGroupsKeepTheirConfigs(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	one, two := acctest.Group(testbed.UniqueName(t)), acctest.Group(testbed.UniqueName(t))
 	a, b := h.Create(typeName, of(one.Name, configs{session: "50001"})), h.Create(typeName, of(two.Name, configs{session: "50002"}))
 	plan, apply := h.Walk(), h.Walk()
@@ -179,7 +179,7 @@ func TestSwappedGroupsKeepTheirConfigs(t *testing.T) {
 }
 
 func TestTwoResourcesCannotManageOneGroup(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	w := h.Walk()
 	w.Plan(h.Resource(typeName), of("orders", configs{session: "50000"})).Diagnostics.None(t)
 	w.Plan(h.Resource(typeName), of("orders", configs{})).Diagnostics.One(t).Expect(t, `the configs of group "orders"`, typeName)

@@ -7,13 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // Brokers describe any group id, so only its configs tell a group from a mistyped id.
 func TestImportOfAGroupWithoutConfigsFails(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
+	h := newHarness(t)
 	name := testbed.UniqueName(t)
 	h.Walk().Import(h.Resource(typeName), name).One(t).Expect(t, name, "has no configs")
 

@@ -85,6 +85,9 @@ func TestLimitsThatRecordsExceed(t *testing.T) {
 		"reset, ahead": {values{"message.timestamp.after.max.ms": "172800000"}, values{}, 10, -5 * time.Hour, true, "5 hours ahead", kerr.InvalidTimestamp},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if len(c.after) == 0 {
+				testbed.Needs(t, testbed.StricterDefaults)
+			}
 			t.Parallel()
 			u := newEmpty(t, testbed.UniqueName(t), c.before)
 			produce := u.producer(t)

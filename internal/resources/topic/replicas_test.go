@@ -87,6 +87,7 @@ func TestClusterAssignsTheReplicas(t *testing.T) {
 
 func TestOverriddenReplicationFactor(t *testing.T) {
 	b := newBench(t)
+	b.Provider["request_timeout"] = "2m" // after a timeout, a topic with another factor looks like that of another tool
 	editResponses(b, func(r *kmsg.CreateTopicsResponse) { r.Topics[0].ReplicationFactor = 1 })
 	editResponses(b, func(r *kmsg.MetadataResponse) {
 		for _, topic := range r.Topics {

@@ -196,6 +196,7 @@ func (u inUse) startShareGroup(group string, offset int64) {
 }
 
 func TestRisksNameGroupsOfEachProtocol(t *testing.T) {
+	testbed.Needs(t, testbed.ShareGroups)
 	u := newInUse(t)
 	classic, modern, share := u.name+"-classic", u.name+"-modern", u.name+"-share"
 	u.Cluster.Commit(t, classic, u.name, 10)

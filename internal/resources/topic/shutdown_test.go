@@ -40,6 +40,7 @@ func expectPassingState(t *testing.T, said acctest.Diagnostic, texts ...string) 
 }
 
 func TestCreateWaitsForAControlledShutdown(t *testing.T) {
+	testbed.Needs(t, testbed.FencedBrokers)
 	t.Parallel()
 	b := newBench(t)
 	t.Cleanup(func() { _, _ = b.admin.DeleteTopic(context.Background(), b.topic) })
@@ -58,6 +59,7 @@ func TestCreateWaitsForAControlledShutdown(t *testing.T) {
 }
 
 func TestNewPartitionsWaitForAControlledShutdown(t *testing.T) {
+	testbed.Needs(t, testbed.FencedBrokers)
 	t.Parallel()
 	b := newBench(t)
 	t.Cleanup(func() { _, _ = b.admin.DeleteTopic(context.Background(), b.topic) })

@@ -68,6 +68,7 @@ func TestAnswerAboutTheStandInFailsNoValidPlan(t *testing.T) {
 
 // The policy of the shared cluster is real. KRaft also applies it to new topics.
 func TestPolicyOfConfigsWarnsThePlanUser(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	b := newBench(t)
 	r := b.Create(kafkaTopic, values{"name": b.topic})
 	b.ImitatePlanUser(true)
@@ -109,6 +110,7 @@ func TestStandInDoesNotAnswerForTheStateOfTheTopic(t *testing.T) {
 
 // Before Kafka 4.0, a KRaft cluster does not list the brokers that are down, and assigns replicas to them.
 func TestBrokersThatMayBeDownFailNoPlan(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	b := newBench(t)
 	editResponses(b, func(r *kmsg.ApiVersionsResponse) {
 		for i, api := range r.ApiKeys {
@@ -127,6 +129,7 @@ func TestBrokersThatMayBeDownFailNoPlan(t *testing.T) {
 // With ZooKeeper, a new topic needs as many live brokers as its default has replicas.
 func TestStandInNeedsNoMoreThanOneBroker(t *testing.T) {
 	b := newBench(t)
+	b.describeAs("alter.config.policy.class.name", "", kmsg.ConfigSourceDefaultConfig)
 	r := b.Create(kafkaTopic, values{"name": b.topic})
 	b.ImitatePlanUser(true)
 	b.Requests.Intercept(func(q testbed.Request) testbed.Verdict {

@@ -37,6 +37,7 @@ func (b bench) reject(key kmsg.Key, code *kerr.Error, message string) {
 }
 
 func TestUnknownPlatformDoesNotValidateTopics(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	b := newBench(t)
 	editResponses(b, func(r *kmsg.ApiVersionsResponse) {
 		r.FinalizedFeatures = nil
@@ -57,6 +58,7 @@ func TestUnknownPlatformDoesNotValidateTopics(t *testing.T) {
 }
 
 func TestPlanSucceedsWithoutMutationQuota(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	b := newBench(t)
 	b.Provider["client_id"] = b.topic
 	quota := b.Create("kafka_quota", values{"entity": values{"client_id": b.topic}, "config": values{"controller_mutation_rate": 1}})
@@ -122,6 +124,7 @@ func TestTaintedTopicSaysThatItsStandInNameWasRejected(t *testing.T) {
 }
 
 func TestTooManyPartitionsAreRejectedWithTheLimit(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	b := newBench(t)
 	r := b.Create(kafkaTopic, values{"name": b.topic, "partitions": 1})
 	large := values{"name": b.topic + "-new", "partitions": 10002, "replication_factor": 1}

@@ -16,6 +16,9 @@ func TestNewPartitionWithoutALiveBrokerFailsThePlan(t *testing.T) {
 	config := values{"name": testbed.UniqueName(t), "assignment": values{"0": []any{1}, "1": []any{4711}}}
 
 	h.Plan(h.Resource(kafkaTopic), config).Diagnostics.Errors().One(t).Expect(t, "4711")
+
+	h.ImitatePlanUser(false)
+	h.Plan(h.Resource(kafkaTopic), config).Diagnostics.Errors().One(t).Expect(t, "4711")
 }
 
 func TestRiskOfUncleanElectionsNamesTheVersionThatHasThem(t *testing.T) {

@@ -49,6 +49,7 @@ func (b bench) setCordon(id int32, op kadm.IncrementalOp) {
 }
 
 func TestCordonedBrokerGetsNoReplicas(t *testing.T) {
+	testbed.Needs(t, testbed.Cordons)
 	b := newBench(t)
 	topic, resident := b.topic(lists{{1}, {2}, {1}}), b.topic(lists{{3, 1}})
 	r, onCordoned := b.imported(topic), b.imported(resident)
@@ -89,6 +90,7 @@ func TestCordonedBrokerGetsNoReplicas(t *testing.T) {
 }
 
 func TestSpaceOfCordonedDirectoriesDoesNotCount(t *testing.T) {
+	testbed.Needs(t, testbed.Cordons)
 	b := newBench(t)
 	topic := b.topic(lists{{1}})
 	b.fill(topic, 1)
@@ -109,6 +111,7 @@ func TestSpaceOfCordonedDirectoriesDoesNotCount(t *testing.T) {
 // A broker of Kafka 4.4 that has loaded its cordon from a metadata snapshot does not show it in DescribeLogDirs. The
 // proxy imitates that.
 func TestCordonThatTheBrokerHides(t *testing.T) {
+	testbed.Needs(t, testbed.Cordons)
 	b := newBench(t)
 	topic := b.topic(lists{{1}})
 	r := b.imported(topic)

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -216,13 +217,19 @@ func (c *Cluster) WaitBrokers(ctx context.Context) error {
 	return waitReady(ctx, live, want)
 }
 
-// ActiveController returns the node that leads the metadata quorum of KRaft.
+// ActiveController returns the node that leads the metadata quorum of KRaft, or the controller with ZooKeeper.
 func (c *Cluster) ActiveController(ctx context.Context) (int, error) {
 	client, err := c.NewClient()
 	if err != nil {
 		return 0, err
 	}
 	defer client.Close()
+
+	if c.options.Mode == ZooKeeper {
+		metadata, err := kadm.NewClient(client).BrokerMetadata(ctx)
+		return int(metadata.Controller), err
+	}
+
 	request := kmsg.NewPtrDescribeQuorumRequest()
 	request.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: "__cluster_metadata", Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{Partition: 0}}}}
 	response, err := request.RequestWith(ctx, client)

@@ -10,7 +10,7 @@ import (
 // Feature is something that not every Kafka has.
 type Feature struct {
 	name string
-	// major and minor are the first version with the feature.
+	// major and minor are the first version that is known to have the feature.
 	major, minor int
 	// mode is empty if both modes have it.
 	mode Mode
@@ -18,18 +18,23 @@ type Feature struct {
 
 // The features that tests need.
 var (
-	ACLs              = Feature{"the authorizers of KIP-504", 2, 4, ""}
-	Quorum            = Feature{"a controller quorum", 3, 0, KRaft}
-	ZeroQuotas        = Feature{"quotas of 0", 2, 6, ZooKeeper}
-	ClientMetrics     = Feature{"client metrics subscriptions", 3, 7, KRaft}
-	TieredDisablement = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
-	UncleanByQuorum   = Feature{"unclean elections by a controller quorum", 3, 9, KRaft}
-	GroupConfigs      = Feature{"group configs", 4, 0, KRaft}
-	FencedBrokers     = Feature{"the list of fenced brokers", 4, 0, KRaft}
-	TwoPhaseCommit    = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
-	TieredEmptyPolicy = Feature{"tiered storage with an empty cleanup.policy", 4, 2, KRaft}
-	Cordons           = Feature{"cordoned log directories", 4, 3, KRaft}
-	AddressRanges     = Feature{"address ranges in ACLs", 4, 4, KRaft}
+	ACLs               = Feature{"the authorizers of KIP-504", 2, 4, ""}
+	Quorum             = Feature{"a controller quorum", 3, 0, KRaft}
+	ZeroQuotas         = Feature{"quotas of 0", 2, 6, ZooKeeper}
+	ClientMetrics      = Feature{"client metrics subscriptions", 3, 7, KRaft}
+	TieredDisablement  = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
+	UncleanByQuorum    = Feature{"unclean elections by a controller quorum", 3, 9, KRaft}
+	GroupConfigs       = Feature{"group configs", 4, 0, KRaft}
+	FencedBrokers      = Feature{"the list of fenced brokers", 4, 0, KRaft}
+	StricterDefaults   = Feature{"the defaults and minimums of KIP-1030", 4, 0, KRaft}
+	EligibleLeaders    = Feature{"eligible leader replicas by default", 4, 1, KRaft}
+	TwoPhaseCommit     = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
+	TieredEmptyPolicy  = Feature{"tiered storage with an empty cleanup.policy", 4, 2, KRaft}
+	ShareGroups        = Feature{"share groups", 4, 2, KRaft}
+	StreamsGroups      = Feature{"streams groups", 4, 2, KRaft}
+	Cordons            = Feature{"cordoned log directories", 4, 3, KRaft}
+	DescribedProviders = Feature{"a description of config.providers", 4, 4, KRaft}
+	AddressRanges      = Feature{"address ranges in ACLs", 4, 4, KRaft}
 )
 
 func (f Feature) String() string {
