@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // Terraform itself: an import block with a change in one saved plan, an empty second plan, fewer
@@ -81,6 +82,7 @@ func TestAccTopicAssignment_generatedConfig(t *testing.T) {
 // An error about one partition has the path of its replicas. Only Terraform itself tests that:
 // configurations write the keys as numbers, and Terraform panics on a path with a string key.
 func TestAccTopicAssignment_listsByNumber(t *testing.T) {
+	testbed.Needs(t, testbed.FencedBrokers)
 	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})

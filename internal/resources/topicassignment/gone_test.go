@@ -3,6 +3,7 @@
 package topicassignment_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -44,17 +45,18 @@ func TestTopicRecreatedDuringTheApplyIsNotTouched(t *testing.T) {
 	b.rec.Reset()
 	done := b.background(p)
 	b.waits()
-	ready := make(chan struct{})
+	ready, letPass := context.WithCancel(t.Context())
+	defer letPass()
 	stop := b.rec.Intercept(func(q testbed.Request) testbed.Verdict {
 		if q.Key == int16(kmsg.Metadata) {
-			<-ready // apply does not see the moment without the topic
+			<-ready.Done() // apply does not see the moment without the topic
 		}
 		return testbed.Forward()
 	})
 	b.cluster.DeleteTopic(t, topic)
 	b.create(topic, lists{{1, 3}})
 	stop()
-	close(ready)
+	letPass()
 	mentions(t, (<-done).One(t), topic, "was deleted and re-created")
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // An assignment that no cluster accepts is an error of validate, on the partition that causes it,
@@ -86,6 +87,7 @@ func TestFewerPartitionsAreAnErrorOfThePlan(t *testing.T) {
 // Unknown brokers and impossible numbers are errors of the plan that name the partition and the
 // brokers of the cluster.
 func TestUnknownBrokersAreAnErrorOfThePlan(t *testing.T) {
+	testbed.Needs(t, testbed.FencedBrokers)
 	t.Parallel()
 	b := newBench(t)
 	topic := b.topic(lists{{1}, {2}})

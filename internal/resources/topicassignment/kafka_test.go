@@ -5,7 +5,6 @@ package topicassignment_test
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -30,27 +29,7 @@ func (b bench) topic(replicas lists) string {
 
 func (b bench) create(name string, replicas lists) {
 	b.t.Helper()
-	request := kmsg.NewPtrCreateTopicsRequest()
-	topic := kmsg.NewCreateTopicsRequestTopic()
-	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = name, -1, -1
-	for p, list := range replicas {
-		topic.ReplicaAssignment = append(topic.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(p), Replicas: list})
-	}
-	request.Topics, request.TimeoutMillis = append(request.Topics, topic), 30_000
-	answer, err := request.RequestWith(b.t.Context(), b.client)
-	if err == nil {
-		err = kerr.ErrorForCode(answer.Topics[0].ErrorCode)
-	}
-	if err != nil {
-		b.t.Fatalf("Create topic %q: %v", name, err)
-	}
-	admin := b.cluster.Admin(b.t) // one that is closed after the cleanup
-	b.t.Cleanup(func() {
-		if _, err := admin.DeleteTopic(context.Background(), name); err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
-			b.t.Errorf("Delete topic %q: %v", name, err)
-		}
-	})
-	b.cluster.WaitTopic(b.t, name, int32(len(replicas)))
+	b.cluster.CreateTopicOn(b.t, name, replicas...)
 }
 
 // addPartition adds a partition with these replicas, like another tool.

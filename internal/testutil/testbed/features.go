@@ -31,7 +31,6 @@ var (
 	TwoPhaseCommit     = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
 	TieredEmptyPolicy  = Feature{"tiered storage with an empty cleanup.policy", 4, 2, KRaft}
 	ShareGroups        = Feature{"share groups", 4, 2, KRaft}
-	StreamsGroups      = Feature{"streams groups", 4, 2, KRaft}
 	Cordons            = Feature{"cordoned log directories", 4, 3, KRaft}
 	DescribedProviders = Feature{"a description of config.providers", 4, 4, KRaft}
 	AddressRanges      = Feature{"address ranges in ACLs", 4, 4, KRaft}

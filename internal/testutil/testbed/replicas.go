@@ -39,10 +39,13 @@ func (c *Cluster) CreateTopicOn(t testing.TB, name string, replicas ...[]int32) 
 	request.Topics = append(request.Topics, topic)
 
 	client := c.Client(t)
-	response, err := request.RequestWith(ctx, client)
-	if err == nil {
-		err = kerr.ErrorForCode(response.Topics[0].ErrorCode)
-	}
+	err := whileNameIsTaken(ctx, func() error {
+		response, err := request.RequestWith(ctx, client)
+		if err != nil {
+			return err
+		}
+		return kerr.ErrorForCode(response.Topics[0].ErrorCode)
+	})
 	if err != nil {
 		t.Fatalf("Create topic %q: %v", name, err)
 	}

@@ -73,13 +73,9 @@ func (c *Cluster) CreateTopic(t testing.TB, name string, partitions int32, repli
 		values[key] = &value
 	}
 
-	// With ZooKeeper, the name of a deleted topic stays taken until its replicas are gone.
-	var err error
-	_ = poll(ctx, func() error {
-		if _, err = admin.CreateTopic(ctx, partitions, replicationFactor, values, name); errors.Is(err, kerr.TopicAlreadyExists) {
-			return err
-		}
-		return nil
+	err := whileNameIsTaken(ctx, func() error {
+		_, err := admin.CreateTopic(ctx, partitions, replicationFactor, values, name)
+		return err
 	})
 	if err != nil {
 		t.Fatalf("Create topic %q: %v", name, err)
@@ -93,6 +89,17 @@ func (c *Cluster) CreateTopic(t testing.TB, name string, partitions int32, repli
 		}
 	})
 	c.WaitTopic(t, name, partitions)
+}
+
+// whileNameIsTaken repeats a creation. With ZooKeeper, the name of a deleted topic stays taken until its replicas are gone.
+func whileNameIsTaken(ctx context.Context, create func() error) (err error) {
+	_ = poll(ctx, func() error {
+		if err = create(); errors.Is(err, kerr.TopicAlreadyExists) {
+			return err
+		}
+		return nil
+	})
+	return err
 }
 
 // DeleteTopic deletes a topic and waits until no running broker shows it, so that the next plan does
