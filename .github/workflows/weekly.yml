@@ -16,13 +16,17 @@ env:
 jobs:
   # The whole suites, of which each pull request runs a part.
   suite:
-    name: make ${{ matrix.target }}
+    name: make ${{ matrix.target }} ${{ matrix.kafka }}
     runs-on: ubuntu-latest
     timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
-        target: [test-faults, test-compat]
+        include:
+          - target: test-faults
+          - target: test-compat
+          - { target: test-kafka-3, kafka: 3.7.2 }
+          - { target: test-kafka-3, kafka: 3.9.2-zookeeper }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -41,3 +45,4 @@ jobs:
       - run: make ${{ matrix.target }}
         env:
           SEED: ${{ github.run_number }}000 # other random tests each week
+          TESTBED_KAFKA_VERSION: ${{ matrix.kafka }}
