@@ -18,10 +18,10 @@ PARALLEL ?= 4
 # RACE=0 runs tests without the race detector, which is faster.
 RACE ?= 1
 
-# Below these numbers a full run fails; a run that was narrowed is not held to them.
+# Below these numbers a full run fails; a run that was narrowed or has another Kafka is not held to them.
 MINIMUM := test/minimum.json
 narrowed := $(or $(RUN),$(filter-out ./...,$(PKG)))
-minimum  = $(if $(narrowed),,-minimum $(MINIMUM) -require $(1))
+minimum  = $(if $(narrowed)$(TESTBED_KAFKA_VERSION),,-minimum $(MINIMUM) -require $(1))
 
 # Terraform reads its CLI configuration from an empty file unless the variable names an existing
 # one: a developer's dev_overrides stay out, and a path to a missing file makes every command print
@@ -174,7 +174,7 @@ vuln: have-go ## Look for known vulnerabilities that the code reaches
 
 .PHONY: test test-all
 test: short := -short
-test: ## Unit and acceptance tests without the slow ones
+test: ## Unit and acceptance tests without the slow ones (on another Kafka: TESTBED_KAFKA_VERSION=3.7.2 or 3.9.2-zookeeper)
 test-all: ## All tests, also those that start other versions of Kafka or stop brokers, with the race detector
 test-all: $(BIN)/conftest/bin/conftest
 test test-all: have-test-tools $(EMPTY_TFRC) $(BIN)/testreport $(BIN)/testbed
@@ -205,6 +205,13 @@ COMPAT ?= 1
 .PHONY: test-compat
 test-compat: have-jvm ## Configs and replica moves on Kafka 2.2 to 4.4, KRaft and ZooKeeper, plans on 3.0, and a table of the outcomes
 	@cd test/compat && COMPAT='$(COMPAT)' go test -vet=off -count=1 -timeout 60m -run '^TestCompat$$'
+
+# Other packages may still assume Kafka 4.
+.PHONY: test-kafka-3
+test-kafka-3: export TESTBED_KAFKA_VERSION ?= 3.9.2-zookeeper
+test-kafka-3: have-test-tools $(BIN)/testreport ## The packages that are known to pass on Kafka 3 (TESTBED_KAFKA_VERSION)
+	@$(MAKE) --no-print-directory test PKG="$(addprefix ./internal/resources/,brokerconfig topicconfig acl quota scramuser cluster)"
+	@$(call gotest,) -skip Thousand ./test/tiered
 
 # 1 for the default version of Kafka, or another one: make test-configs CONFIGS=3.9.2.
 CONFIGS ?= 1

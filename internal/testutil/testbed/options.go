@@ -13,7 +13,7 @@ const DefaultVersion = "4.4.0"
 // Options are the options of a cluster. The zero value has three nodes with [DefaultVersion], each
 // a broker and controller, in three racks.
 type Options struct {
-	// Version is the Kafka version, for example "4.0.0".
+	// Version is the Kafka version, for example "4.0.0". Without it, the clusters of tests have the [Selected] Kafka.
 	Version string
 	// Mode is KRaft by default. Kafka before 4.0 also supports ZooKeeper, with one ZooKeeper server
 	// as node 100.
@@ -46,7 +46,7 @@ type Options struct {
 	Proxied bool
 	// Listeners are additional listeners of every broker.
 	Listeners []Listener
-	// Authorizer enables Kafka's StandardAuthorizer. Users of Listeners need [Cluster.Grant].
+	// Authorizer enables Kafka's authorizer for the mode. Users of Listeners need [Cluster.Grant].
 	// Clients of the plaintext listeners have all permissions.
 	Authorizer bool
 	// KeepsScram adds a credential of each SCRAM mechanism that no test removes. If the last one of a mechanism
@@ -57,15 +57,20 @@ type Options struct {
 	Ports []int
 }
 
-// withoutPeriodicWork turns off the tasks of the controller that disturb tests, unless
+// withoutPeriodicWork turns off the tasks of Kafka that disturb tests, unless
 // ServerProperties has their settings.
 func (o Options) withoutPeriodicWork() Options {
 	// Every five minutes, Kafka would elect preferred leaders in the middle of some test.
 	properties := map[string]string{"auto.leader.rebalance.enable": "false"}
 
+	// It would also delete the old records that tests write, and so change a verdict between two plans.
+	if !o.Tiered {
+		properties["log.retention.check.interval.ms"] = "86400000"
+	}
+
 	// Replicating empty metadata records takes nearly all CPU time of an idle cluster. Before Kafka
 	// 4.1, brokers need them to see a change soon (KIP-1166).
-	if o.Version == "" || o.Version == DefaultVersion {
+	if o.Version == DefaultVersion {
 		properties["metadata.max.idle.interval.ms"] = "0"
 	}
 
