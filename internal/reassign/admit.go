@@ -167,7 +167,9 @@ type hold struct {
 
 // heldFor notes a reason not to start, and returns how long there has been one.
 func (t *task) heldFor(reason error, now time.Time) time.Duration {
-	if t.hold.reason == nil || now.Sub(t.hold.last) > downTimeout {
+	// A broker that comes back gets all of silentTimeout to report its space, however long it was down.
+	beginsSilence := errors.Is(reason, errUnanswered) && !errors.Is(t.hold.reason, errUnanswered)
+	if t.hold.reason == nil || beginsSilence || now.Sub(t.hold.last) > downTimeout {
 		t.hold.since = now
 	}
 	t.hold.reason, t.hold.last = reason, now

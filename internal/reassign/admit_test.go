@@ -207,3 +207,16 @@ func TestThrottleOfAMovingTopicIsNeeded(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
+
+// A copy to a broker that never answers starts unchecked after silentTimeout.
+func TestTimeThatABrokerWasDownIsNoSilence(t *testing.T) {
+	var waiting task
+	start := time.Now()
+	waiting.heldFor(&ObstacleError{Check: CheckOfflineBroker}, start)
+
+	back := start.Add(2 * silentTimeout)
+	waiting.heldFor(errUnanswered, back)
+	if got := waiting.heldFor(errUnanswered, back.Add(time.Second)); got != time.Second {
+		t.Errorf("The broker has been silent for %s", got)
+	}
+}

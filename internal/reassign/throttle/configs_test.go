@@ -358,3 +358,12 @@ func TestPlanKnowsTheRatesThatApply(t *testing.T) {
 		}
 	}
 }
+
+func TestEntryOfACancelledCopyNeedsNoRate(t *testing.T) {
+	entries, err := parseLists(map[string]string{listKeys[leader]: "0:1", listKeys[follower]: "0:2,0:3"})
+	got := throttledBrokers(map[string]foundLists{"orders": {entries, err}},
+		map[string]map[int32]kafkaapi.Reassignment{"orders": {0: {Replicas: []int32{3, 1}}}})
+	if len(got) != 2 || got[2] != "" {
+		t.Errorf("The brokers that need a rate are %v", got)
+	}
+}

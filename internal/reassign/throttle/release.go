@@ -264,7 +264,10 @@ func throttledBrokers(found map[string]foundLists, reassignments map[string]map[
 	for _, name := range keysOf(reassignments) {
 		l := found[name]
 		for partition, reassignment := range reassignments[name] {
-			ids := l.where(func(r replica) bool { return r.partition == partition }).brokers()
+			// An entry can remain of a cancelled reassignment to another broker.
+			ids := l.where(func(r replica) bool {
+				return r.partition == partition && slices.Contains(reassignment.Replicas, r.broker)
+			}).brokers()
 			if l.hasEvery() || l.err != nil && !errors.Is(l.err, errNoLists) {
 				ids = reassignment.Replicas
 			}
