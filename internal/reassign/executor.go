@@ -102,6 +102,9 @@ type Job struct {
 	// KeepsCounts lets Kafka reject a move that changes the number of replicas, which gives ErrMoved. The controller
 	// knows of reassignments that brokers do not show yet.
 	KeepsCounts bool
+	// Yields gives up a waiting partition with ErrMoved as soon as another tool moves it. Otherwise the job waits for the
+	// end of that reassignment, which may be cancelled.
+	Yields bool
 	// AnyDisk submits moves even if a broker lacks the disk space.
 	AnyDisk bool
 	// AnyHealth submits moves even if they lose healthy replicas or cannot complete, see HealthProblem.

@@ -172,6 +172,21 @@ func TestReassignmentByAnotherToolIsNotOverwritten(t *testing.T) {
 	}
 }
 
+// The reassignment of the other tool never ends.
+func TestJobThatYieldsDoesNotWaitForAnotherTool(t *testing.T) {
+	away := assignmentOf([]int32{1, 4, 2}, []int32{1, 2}, 1, &kafkaapi.Reassignment{Replicas: []int32{1, 4, 2}, Adding: []int32{4}, Removing: []int32{2}})
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+
+		kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: away})}
+		o, err := New(kafka, Settings{}).Run(ctx, Job{Topic: "orders", Moves: swap(), Yields: true})
+		if err != nil || len(kafka.submitted) > 0 || !errors.Is(o.Rejected, ErrMoved) {
+			t.Errorf("%+v, %v, submitted %v", o, err, kafka.submitted)
+		}
+	})
+}
+
 // A submission whose response was lost, to the provider or to the broker that forwards it, counts as
 // accepted if the reassignment is in progress. It is throttled to its end.
 func TestSubmissionWithALostResponseIsRecognised(t *testing.T) {

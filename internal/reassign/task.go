@@ -202,8 +202,12 @@ func (t *task) update(state kafkaapi.TopicState, now time.Time) (over bool, err 
 // partition. To go on would undo that without a plan, and throttle the wrong brokers. It returns whether the
 // task was rejected.
 func (t *task) checkFormer(state kafkaapi.TopicState) (over bool) {
-	_, inProgress := state.Moving[t.Partition]
+	move, inProgress := state.Moving[t.Partition]
 	now := t.seen.Replicas
+	if inProgress && t.job.Yields && !slices.Equal(move.Target(), t.To) {
+		t.stage, t.rejection = rejected, fmt.Errorf("%w: it is being moved to %s", ErrMoved, display.IDs(move.Target()))
+		return true
+	}
 	if inProgress || len(now) == 0 || slices.Equal(now, t.From) || slices.Equal(now, t.To) {
 		t.confirmations = 0
 		return false

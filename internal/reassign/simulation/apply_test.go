@@ -96,6 +96,8 @@ type apply struct {
 	writes int
 	// unread are the brokers that got a copy although they have never reported their space to it.
 	unread []int32
+	// unclaimed are the brokers of reassignments that neither a state nor a job has. Their rates count as another tool's.
+	unclaimed []int32
 	// inTurn: Terraform applies one resource after the other. detached has the topics with wait_for_completion = false.
 	inTurn   bool
 	detached map[string]bool
@@ -309,6 +311,9 @@ func (c *cluster) job(r *resource) (job reassign.Job, complete bool) {
 			job.Moves = append(job.Moves, reassign.Move{Partition: p.number, From: p.former(), To: r.wanted[i], InFlight: true})
 		case p.move != nil:
 			complete = false
+			if r.noted == nil {
+				c.apply.unclaimed = append(c.apply.unclaimed, p.replicas...)
+			}
 		case !isWanted:
 			c.apply.wanted[p] = r.wanted[i]
 			job.Moves = append(job.Moves, reassign.Move{Partition: p.number, From: p.replicas, To: r.wanted[i]})

@@ -213,7 +213,7 @@ func (c *cluster) checkRate(p *partition) {
 	configured := c.apply.settings.ThrottleBytesPerSecond
 	for _, id := range p.adding {
 		rate := c.configsOf(kafkaapi.BrokerEntity(id), time.Now())[followerRate]
-		if configured > 0 && c.isUndisturbed() && rate != strconv.FormatInt(configured, 10) {
+		if configured > 0 && c.isUndisturbed() && !slices.Contains(c.apply.unclaimed, id) && rate != strconv.FormatInt(configured, 10) {
 			c.violate("the configured rate applies", fmt.Sprintf("broker %d of %s has the rate %q, not %d", id, p, rate, configured))
 		}
 	}

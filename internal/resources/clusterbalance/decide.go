@@ -270,7 +270,7 @@ func (w *work) jobs() (jobs []reassign.Job) {
 			continue
 		}
 
-		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}, KeepsCounts: true}
+		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}, KeepsCounts: true, Yields: true}
 		for _, p := range t.partitions {
 			if _, changes := w.moves[p]; changes || w.resumes(p) {
 				job.Moves, job.Optional[p.Partition] = append(job.Moves, p.moveTo(w.next(p))), w.isOptional(p)
