@@ -56,6 +56,8 @@ type Request struct {
 	Replicas int
 	// Written says in a sentence what the resource has written before in the same apply. It is empty if that is nothing.
 	Written string
+	// Precondition runs beside the first read of an update, and stops it with an error. It may be nil.
+	Precondition func() diag.Diagnostics
 	// Owner is the planned resource, in a plan.
 	Owner runstate.Owner
 	// Private and Remember are the private state of the request and of the response.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
@@ -17,7 +18,7 @@ import (
 )
 
 // errStopped means that the check before a write has added an error to the diagnostics.
-var errStopped = errors.New("a risk stops the write")
+var errStopped = errors.New("a check stops the write")
 
 // isOfCreatedTopic reports whether this apply has created the topic, so that no change of it is a risk.
 func (o *operation) isOfCreatedTopic(ctx context.Context) bool {
@@ -61,8 +62,16 @@ func (o *operation) recheckChange(ctx context.Context, change configset.Change) 
 		return nil, nil
 	}
 
+	var checking sync.WaitGroup
+	if o.Precondition != nil {
+		checking.Go(func() { o.diags.Append(o.Precondition()...) })
+	}
 	present, isReviewed := o.readUnreviewed(ctx, change)
+	checking.Wait()
+
 	switch {
+	case o.diags.HasError():
+		return nil, errStopped
 	case errors.Is(present.Err, kafkaapi.ErrNotAuthorized):
 		return runstate.NotCompared(claimed(o.Entity), present.Err), nil
 	case present.Err != nil, isReviewed:

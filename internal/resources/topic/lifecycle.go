@@ -314,9 +314,7 @@ func (r *Resource) updateTopic(
 func (r *Resource) changeConfigs(
 	ctx context.Context, id string, request configs.Request,
 ) (configs.Fields, diag.Diagnostics) {
-	if diags := r.checkID(ctx, id, request); diags.HasError() {
-		return request.State.Fields, diags
-	}
+	request.Precondition = func() diag.Diagnostics { return r.checkID(ctx, id, request) }
 	values, diags := r.configs.Apply(ctx, request)
 	return values.Fields, diags
 }
@@ -324,7 +322,7 @@ func (r *Resource) changeConfigs(
 // checkID returns an error if configs would be written to a topic that was created since the plan under the
 // same name.
 func (r *Resource) checkID(ctx context.Context, id string, request configs.Request) diag.Diagnostics {
-	if r.run.Kafka == nil || id == "" || request.Plan.Config.Equal(request.State.Config) {
+	if id == "" {
 		return nil
 	}
 	if now := r.run.Kafka.DescribeTopics(ctx, []string{request.Entity.Name})[0]; now.ID != "" && now.ID != id {
