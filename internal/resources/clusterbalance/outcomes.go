@@ -58,7 +58,7 @@ func (o outcome) problems() (texts []string) {
 		return nil
 	}
 	if stalled, isStalled := errors.AsType[*reassign.StalledError](o.err); isStalled {
-		add(reassign.StopText(o.err) + o.stallAdvice(stalled))
+		add(reassign.StopText(o.err) + stallAdvice(stalled))
 	} else if o.err != nil && diagnostics.Interruption(o.err) == "" {
 		add(explain(o.err))
 	}
@@ -80,17 +80,12 @@ func (o outcome) problems() (texts []string) {
 }
 
 // stallAdvice returns the sentences that the balance adds to the reason of a stall, each after a blank.
-func (o outcome) stallAdvice(stalled *reassign.StalledError) string {
-	switch {
-	case !stalled.IsStarved:
-		return " If a broker is down or has a failed disk, repair it and bring it back. " +
-			"If it is gone for good, stop it and add it to brokers_to_empty."
-	case o.job.Creates && len(o.Throttle) > 0:
-		return fmt.Sprintf(" The balance has no state yet, and recognizes its running copies only by their rate. So also set "+
-			"leader.replication.throttled.rate and follower.replication.throttled.rate of brokers %s to the same value, with kafka-configs.sh.",
-			display.IDs(slices.Sorted(maps.Keys(o.Throttle))))
+func stallAdvice(stalled *reassign.StalledError) string {
+	if stalled.IsStarved {
+		return ""
 	}
-	return ""
+	return " If a broker is down or has a failed disk, repair it and bring it back. " +
+		"If it is gone for good, stop it and add it to brokers_to_empty."
 }
 
 // outcomes are those of all jobs of a round.
@@ -156,11 +151,27 @@ func (all outcomes) diagnostics() (diags diag.Diagnostics) {
 	}
 	switch {
 	case len(problems) > 0:
-		diags.AddError(failureSummary, firstOf(problems)+"\n\n"+interruption+all.progress())
+		diags.AddError(failureSummary, firstOf(problems)+all.rateAdvice()+"\n\n"+interruption+all.progress())
 	case interruption != "":
 		diags.AddError(failureSummary, interruption+all.progress())
 	}
 	return diags
+}
+
+// rateAdvice returns the paragraph for a first apply whose copies starve, or "". It names the brokers of all topics,
+// because a copy with another rate on one of them counts as that of another tool.
+func (all outcomes) rateAdvice() string {
+	starves := slices.ContainsFunc(all, func(o outcome) bool {
+		stalled, isStalled := errors.AsType[*reassign.StalledError](o.err)
+		return isStalled && stalled.IsStarved && o.job.Creates
+	})
+	rates := all.rates(nil, nil)
+	if !starves || rates == nil {
+		return ""
+	}
+	return fmt.Sprintf("\n\nThe balance has no state yet, and recognizes its running copies only by their rate. So also set "+
+		"leader.replication.throttled.rate and follower.replication.throttled.rate of brokers %s to the new throttle_bytes_per_second, "+
+		"with kafka-configs.sh.", display.IDs(slices.Sorted(maps.Keys(rates))))
 }
 
 // progress counts the partitions of each stage.

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package clusterbalance
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
+)
+
+func TestStarvedFirstApplyNamesTheBrokersOfAllTopics(t *testing.T) {
+	starved := func(broker int32, creates bool) outcome {
+		return outcome{
+			Outcome: reassign.Outcome{Throttle: throttle.Rates{broker: {1, 1}}},
+			job:     reassign.Job{Creates: creates},
+			err:     &reassign.StalledError{IsStarved: true},
+		}
+	}
+
+	if got := (outcomes{starved(2, true), starved(1, true)}).rateAdvice(); !strings.Contains(got, "brokers [1, 2]") {
+		t.Errorf("The first apply advises %q", got)
+	}
+	if got := (outcomes{starved(1, false)}).rateAdvice(); got != "" {
+		t.Errorf("A later apply advises %q", got)
+	}
+}
