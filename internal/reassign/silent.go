@@ -46,7 +46,7 @@ func (r *dirReader) read(ctx context.Context, brokers map[int32]bool, of kafkaap
 		for _, response := range responses {
 			if isSilent(response) {
 				failed = append(failed, response)
-				r.watch(response)
+				r.watch(response, of)
 			} else {
 				ids = append(ids, response.Broker)
 			}
@@ -69,8 +69,9 @@ func (r *dirReader) split(brokers map[int32]bool) (ids []int32, failed []kafkaap
 	return ids, failed
 }
 
-// watch begins to ask a silent broker in the background.
-func (r *dirReader) watch(response kafkaapi.BrokerLogDirs) {
+// watch begins to ask a silent broker in the background. It repeats the request that has failed, because a smaller one may
+// succeed.
+func (r *dirReader) watch(response kafkaapi.BrokerLogDirs, of kafkaapi.TopicPartitions) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -79,7 +80,7 @@ func (r *dirReader) watch(response kafkaapi.BrokerLogDirs) {
 	}
 	r.silent[response.Broker] = response
 	go func() {
-		for !r.probe(response.Broker) {
+		for !r.probe(response.Broker, of) {
 			select {
 			case <-time.After(probePause):
 			case <-r.lifetime.Done():
@@ -90,8 +91,8 @@ func (r *dirReader) watch(response kafkaapi.BrokerLogDirs) {
 }
 
 // probe reports whether a silent broker responds again.
-func (r *dirReader) probe(id int32) bool {
-	response := r.kafka.DescribeLogDirs(r.lifetime, []int32{id}, nil)[0]
+func (r *dirReader) probe(id int32, of kafkaapi.TopicPartitions) bool {
+	response := r.kafka.DescribeLogDirs(r.lifetime, []int32{id}, of)[0]
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
