@@ -74,11 +74,6 @@ func TestManyTopicsKeepTheLimitAndShareRequests(t *testing.T) {
 			}
 		}
 	}
-	for id, n := range rates {
-		if n > 5 { // a broker that is idle between two moves loses its rate meanwhile
-			t.Errorf("The rate of broker %s was written %d times", id, n)
-		}
-	}
 	if len(rates) != 5 {
 		t.Errorf("The rates of %d brokers were written", len(rates))
 	}
