@@ -84,14 +84,15 @@ func (c *Client) CapsMinInSync() bool {
 
 // ConfigDialect has the ways in which versions of Kafka treat configs and quotas differently. risk.ConfigDialect
 // describes the fields.
-type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean bool }
+type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean, StoresZeroQuotas bool }
 
 // ConfigDialect returns how the cluster treats configs and quotas. Call it after a request has succeeded.
 func (c *Client) ConfigDialect() ConfigDialect {
-	const fetchOf39 = 17
+	const fetchOf35, fetchOf39 = 15, 17
 	return ConfigDialect{
-		HasZooKeeper:   c.hasZooKeeper(),
-		IgnoresUnclean: c.Abilities().AssignsToFenced && !c.transport.Offers(apiFetch, fetchOf39),
+		HasZooKeeper:     c.hasZooKeeper(),
+		IgnoresUnclean:   c.Abilities().AssignsToFenced && !c.transport.Offers(apiFetch, fetchOf39),
+		StoresZeroQuotas: c.hasZooKeeper() || !c.transport.Offers(apiFetch, fetchOf35),
 	}
 }
 

@@ -123,10 +123,16 @@ func compareACLs(a, b ACL) int {
 // CreateACL stores an ACL and returns when all live brokers list it. An ACL that already exists is a
 // success.
 func (c *Client) CreateACL(ctx context.Context, acl ACL) error {
-	if err := c.CheckACLNames(ctx, acl); err != nil {
-		return err
+	err := cmp.Or(c.aclWrites.Do(ctx, aclWrite{ACL: acl}))
+	if err == nil {
+		return nil
 	}
-	return cmp.Or(c.aclWrites.Do(ctx, aclWrite{ACL: acl}))
+
+	// The version only explains a failure, because a proxy may hide the request that shows it.
+	if later, isLater := errors.AsType[LaterACLError](c.CheckACLNames(ctx, acl)); isLater {
+		return later
+	}
+	return err
 }
 
 // DeleteACL deletes an ACL and returns when no live broker lists it. An ACL that does not exist is a

@@ -20,12 +20,14 @@ type Values map[string]string
 
 // ConfigDialect has the ways in which versions of Kafka treat configs and quotas differently. The zero value is Kafka 4.
 type ConfigDialect struct {
-	// HasZooKeeper says that no KRaft controller checks a change. Brokers then store a quota of 0, and turn tiered
+	// HasZooKeeper says that no KRaft controller checks a change. Brokers then turn tiered
 	// storage off without remote.log.delete.on.disable, even if they describe that config.
 	HasZooKeeper bool
 	// IgnoresUnclean says that the controller never reads unclean.leader.election.enable, as with KRaft before
 	// Kafka 3.9 (KAFKA-12670).
 	IgnoresUnclean bool
+	// StoresZeroQuotas says that a quota of 0 or less is accepted, as with ZooKeeper and with KRaft before Kafka 3.5.
+	StoresZeroQuotas bool
 }
 
 // ConfigChange has the effective configs of a topic or a broker before and after a planned change.

@@ -182,7 +182,7 @@ func (c ConfigChange) Effects(name Name) []Effect {
 
 		var differences []string
 		for _, key := range rule.keys {
-			if c.changes(key) {
+			if c.changes(key) && !c.isBesideThePolicy(rule, key) {
 				differences = append(differences, c.difference(key))
 			}
 		}

@@ -234,3 +234,13 @@ func TestLossesOnOlderClusters(t *testing.T) {
 	expectLoss(t, findings(ConfigDialect{HasZooKeeper: true}, Values{remoteStorage: "false"}), DataLoss, "up to 4 records")
 	expectNote(t, findings(ConfigDialect{IgnoresUnclean: true}, Values{uncleanElection: "true"}), "no effect before Kafka 3.9")
 }
+
+func TestUnknownTieringDoesNotHideAShorterRetention(t *testing.T) {
+	change := ConfigChange{
+		Was:  Values{cleanupPolicy: "delete", retentionMs: "-1", remoteStorage: "false"},
+		Will: Values{cleanupPolicy: "delete", retentionMs: "1000", remoteStorage: Unknown},
+	}
+	if effects := change.Effects(DataLoss); len(effects) != 1 || effects[0].Difference != "retention.ms: unlimited -> 1 second" {
+		t.Errorf("The effects are %+v", effects)
+	}
+}

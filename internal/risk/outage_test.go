@@ -286,7 +286,7 @@ func TestQuotas(t *testing.T) {
 		{MutationRate, 0, 1, true, ""},
 	} {
 		change := QuotaChange{Entity: "e", Was: map[string]float64{c.key: c.was}, Will: map[string]float64{c.key: c.will}, LimitsSelf: c.limitsSelf}
-		change.Dialect.HasZooKeeper = true
+		change.Dialect.StoresZeroQuotas = true
 		if got := verdicts(change.Findings()); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}

@@ -44,7 +44,7 @@ func QuotaKeys() []string {
 	return []string{ProducerRate, consumerRate, MutationRate, requestTime, addressRate}
 }
 
-// notUnlimited is the remedy for a quota of 0 or less, which only KRaft rejects.
+// notUnlimited is the remedy for a quota of 0 or less, which only newer controllers reject.
 const notUnlimited = "For no limit, remove the quota."
 
 // Findings judges the quotas that get lower.
@@ -53,7 +53,7 @@ func (c QuotaChange) Findings() []Finding {
 	for _, key := range QuotaKeys() {
 		was, had := c.Was[key]
 		will, has := c.Will[key]
-		isRejected := will <= 0 && !c.Dialect.HasZooKeeper
+		isRejected := will <= 0 && !c.Dialect.StoresZeroQuotas
 		if !has || isRejected || had && will == was || was > 0 && will > was {
 			continue
 		}
@@ -113,7 +113,7 @@ func (c QuotaChange) noConnections(will float64) []Finding {
 		return c.harm(Lockout, "Quota will lock out Terraform and other clients", fmt.Sprintf(
 			"%s of %q will be %v. Brokers then close each new connection from an address without a quota of its own, "+
 				"even the one that would undo this. %s", addressRate, c.Entity, will, notUnlimited))
-	case c.OfAllAddresses && math.IsNaN(will) && c.Dialect.HasZooKeeper:
+	case c.OfAllAddresses && math.IsNaN(will) && c.Dialect.StoresZeroQuotas:
 		return c.unknown(Lockout, addressRate)
 	default:
 		return nil

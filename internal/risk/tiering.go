@@ -3,6 +3,7 @@
 package risk
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
@@ -38,7 +39,7 @@ func endOfTieredStorage(c ConfigChange) (Effect, bool) {
 // policies returns the cleanup policy in effect before and after the change. Tiered storage applies the retention also
 // if the policy is empty.
 func (c ConfigChange) policies() (was, will string) {
-	was, will = c.was(cleanupPolicy), c.will(cleanupPolicy)
+	was, will = configset.Trim(c.was(cleanupPolicy)), configset.Trim(c.will(cleanupPolicy))
 	if _, isReported := c.Will[c.name(cleanupPolicy)]; !isReported {
 		return was, will
 	}
@@ -51,3 +52,13 @@ func (c ConfigChange) policies() (was, will string) {
 	}
 	return was, will
 }
+
+// isBesideThePolicy reports whether a rule about the cleanup policy does not depend on a change of tiered storage,
+// because neither policy is empty. An unknown value must then not make its result uncertain.
+func (c ConfigChange) isBesideThePolicy(rule configRule, key string) bool {
+	return key == remoteStorage && slices.Contains(rule.keys, cleanupPolicy) &&
+		configset.Trim(c.was(cleanupPolicy)) != "" && configset.Trim(c.will(cleanupPolicy)) != ""
+}
+
+// TieringSwitch returns the config that turns tiered storage on, with its default.
+func TieringSwitch() (key, value string) { return remoteStorage, tieringDefaults[remoteStorage] }

@@ -34,7 +34,7 @@ func quotaValueCases() cases {
 	connections := func(address string, rate float64) Quotas {
 		return setQuotas(kafkaapi.QuotaEntity{IP: address}, kafkaapi.Quotas{"connection_creation_rate": rate})
 	}
-	zooKeeper := func(c *fakeCluster) { c.configDialect.HasZooKeeper = true }
+	zooKeeper := func(c *fakeCluster) { c.configDialect.StoresZeroQuotas = true }
 
 	return cases{
 		harm: scenarios{

@@ -96,6 +96,8 @@ func layersOf(described kafkaapi.EntityConfigs) risk.Layers {
 			add(kafkaapi.SourceDefault, key, value)
 		}
 	}
+	key, off := risk.TieringSwitch() // a broker does not describe it for itself
+	add(kafkaapi.SourceDefault, key, off)
 
 	// The controller elects leaders, and never reads the configs of a node that is only a broker.
 	if effective["process.roles"] == "broker" {
