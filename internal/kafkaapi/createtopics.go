@@ -348,15 +348,22 @@ type NewPartitions struct {
 	Replicas [][]int32
 }
 
-// AddPartitions adds partitions to a topic (CreatePartitions 37, KIP-195). With validateOnly, the brokers
-// check the request and change nothing, or the error is ErrNotValidated.
+// AddPartitions adds partitions to a topic (CreatePartitions 37, KIP-195), and returns when all live brokers show them.
+// With validateOnly, the brokers check the request and change nothing, or the error is ErrNotValidated.
 func (c *Client) AddPartitions(ctx context.Context, added NewPartitions, validateOnly bool) error {
 	if !validateOnly {
 		c.forgetPrefetched(Topic(added.Topic))
 	} else if err := c.checkValidates(ctx, opCreatePartitions); err != nil {
 		return err
 	}
-	return c.partitionsWriter(validateOnly).run(ctx, []NewPartitions{added})[0]
+
+	err := c.partitionsWriter(validateOnly).run(ctx, []NewPartitions{added})[0]
+	if err == nil && !validateOnly {
+		c.awaitTopics(ctx, []string{added.Topic}, func(d TopicDescription) bool {
+			return d.Err != nil || len(d.Partitions) >= int(added.Count)
+		})
+	}
+	return err
 }
 
 func (c *Client) partitionsWriter(validateOnly bool) writer[NewPartitions, *sarama.CreatePartitionsResponse] {

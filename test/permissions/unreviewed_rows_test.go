@@ -195,18 +195,12 @@ func (c cell) produceIfHarmful() {
 	}
 }
 
-// hasGrown asks each broker, because an apply waits only until one shows the new partition.
 func (c cell) hasGrown() bool {
-	for _, broker := range c.Cluster.Brokers() {
-		request := kmsg.NewPtrMetadataRequest()
-		request.Topics = []kmsg.MetadataRequestTopic{{Topic: &c.name}}
-		response, err := request.RequestWith(c.t.Context(), c.Client.Broker(broker.ID))
-		c.must(err)
-		if len(response.Topics[0].Partitions) > 1 {
-			return true
-		}
-	}
-	return false
+	request := kmsg.NewPtrMetadataRequest()
+	request.Topics = []kmsg.MetadataRequestTopic{{Topic: &c.name}}
+	response, err := request.RequestWith(c.t.Context(), c.Client.Broker(c.broker))
+	c.must(err)
+	return len(response.Topics[0].Partitions) > 1
 }
 
 func (c cell) startApplication() {

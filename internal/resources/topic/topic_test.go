@@ -4,6 +4,7 @@ package topic_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,10 +47,16 @@ func newBench(t testing.TB) bench {
 }
 
 // partitions returns the replicas of each partition, nil if there is no such topic. It fails the test
-// if brokers describe them differently.
+// if brokers describe different numbers of partitions. One may show the end of a move later than the apply has seen it.
 func (b bench) partitions(t testing.TB) [][]int32 {
 	t.Helper()
 	all, err := b.describe(t.Context())
+	if errors.Is(err, errOtherReplicas) {
+		b.WaitFor("all brokers to show the same replicas", func(ctx context.Context) error {
+			all, err = b.describe(ctx)
+			return err
+		})
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,6 +73,8 @@ func (b bench) awaitPartitions(t testing.TB, n int) {
 	})
 }
 
+var errOtherReplicas = errors.New("the replicas differ")
+
 func (b bench) describe(ctx context.Context) ([][]int32, error) {
 	var all [][]int32
 	for i, broker := range b.Cluster.Brokers() {
@@ -81,8 +90,12 @@ func (b bench) describe(ctx context.Context) ([][]int32, error) {
 		for _, p := range response.Topics[0].Partitions {
 			here[p.Partition] = p.Replicas
 		}
-		if i > 0 && fmt.Sprint(here) != fmt.Sprint(all) {
+		switch {
+		case i == 0:
+		case len(here) != len(all):
 			return nil, fmt.Errorf("broker %d describes %v, others %v", broker.ID, here, all)
+		case fmt.Sprint(here) != fmt.Sprint(all):
+			return nil, fmt.Errorf("%w: broker %d describes %v, others %v", errOtherReplicas, broker.ID, here, all)
 		}
 		all = here
 	}
