@@ -21,8 +21,9 @@ func (w *work) makesProgress() bool {
 		return true
 	}
 
+	// With a guessed capacity, the next plan may have other shares than any that this one could try.
 	isGuessed := !maps.Equal(w.options.Capacity, w.mostCapacity)
-	return len(w.cramped) == 0 && w.leadsToTheEnd(w.options.Capacity) && (!isGuessed || w.leadsToTheEnd(w.mostCapacity))
+	return len(w.cramped) == 0 && !isGuessed && w.leadsToTheEnd()
 }
 
 // onlyEvensOut reports whether there are copies, and none of them empties a broker or repairs racks.
@@ -52,9 +53,9 @@ func (w *work) narrowsBytes() bool {
 
 // leadsToTheEnd reports whether the planner finds no copy after the moves, or after the applies that can be foreseen.
 // It gets unlimited room, because less room gives it no work in a cluster that has none.
-func (w *work) leadsToTheEnd(capacity map[int32]int64) bool {
+func (w *work) leadsToTheEnd() bool {
 	options := w.options
-	options.Capacity, options.Room = capacity, nil
+	options.Room = nil
 
 	topics := w.plannerTopics()
 	for _, t := range w.topics {
