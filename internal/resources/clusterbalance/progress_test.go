@@ -40,6 +40,12 @@ func TestHalfAnExchangeNeedsAForeseeableEnd(t *testing.T) {
 		if w.preview.Replicas != c.copies || givesUp != (c.copies == 0) || w.isPending() == givesUp {
 			t.Errorf("%s: %d copies, and %q", name, w.preview.Replicas, w.shortfalls)
 		}
+
+		if c.copies == 1 {
+			if w.mostCapacity = map[int32]int64{1: 100*gib + 1, 2: 100 * gib}; w.makesProgress() {
+				t.Errorf("%s: half an exchange is allowed with a guessed capacity", name)
+			}
+		}
 	}
 }
 

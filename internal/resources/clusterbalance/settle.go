@@ -32,7 +32,8 @@ func (a *applying) readSettled(ctx context.Context) (c *cluster, err error) {
 
 		now := time.Now()
 		if deadline.IsZero() {
-			deadline = now.Add(2 * maxLag)
+			// A doubt can show only after one lag, and then lasts for another. The third leaves time for the readings.
+			deadline = now.Add(3 * maxLag)
 		}
 
 		var later []kafkaapi.TopicDescription
