@@ -176,7 +176,7 @@ func TestReassignmentToABrokerThatIsDown(t *testing.T) {
 	client := plainClient(t, Options{BootstrapServers: cluster.BootstrapServers()})
 	topic := placed(ctx, t, client, cluster, [][]int32{{1, 2}, {3, 1}})
 	cluster.TakeDown(t, 3)
-	brokers, complete, err := client.RegisteredBrokers(ctx)
+	brokers, complete, err := client.registeredBrokers(ctx, 0) // a broker can stop within the second that a list is kept
 	if err != nil || !complete || len(brokers) != 3 || brokers[1].Fenced || !brokers[2].Fenced || brokers[2].Rack == "" {
 		t.Errorf("got %+v, %v", brokers, err)
 	}
