@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // streamsBalancer has the name of the assignor of Kafka Streams.
@@ -53,24 +54,28 @@ func TestMembersOfEachProtocolCountWithoutACommit(t *testing.T) {
 		streams    bool
 		partitions []int32
 	}
-	want := map[string]facts{
-		"classic": {false, []int32{0, 1}}, "modern": {false, []int32{0, 1}}, "share": {false, []int32{0, 1}},
-		"classic-streams": {true, []int32{0, 1}}, "streams": {true, nil}, // a member gets tasks only with later heartbeats
+	want := map[string]facts{}
+	join := func(name string, streams bool, options ...kgo.Opt) {
+		want[name] = facts{streams, []int32{0, 1}}
+		cluster.Client(t, append(options, kgo.ConsumeTopics(topic))...)
 	}
 
-	for _, options := range [][]kgo.Opt{
-		{kgo.ConsumerGroup(topic + "classic"), kgo.DisableAutoCommit()},
-		{kgo.ConsumerGroup(topic + "modern"), kgo.DisableAutoCommit(), kgo.ServerSideBalancer()},
-		{kgo.ConsumerGroup(topic + "classic-streams"), kgo.DisableAutoCommit(), kgo.Balancers(streamsBalancer{kgo.RangeBalancer()})},
-		{kgo.ShareGroup(topic + "share")},
-	} {
-		cluster.Client(t, append(options, kgo.ConsumeTopics(topic))...)
+	join("classic", false, kgo.ConsumerGroup(topic+"classic"), kgo.DisableAutoCommit())
+	join("classic-streams", true, kgo.ConsumerGroup(topic+"classic-streams"), kgo.DisableAutoCommit(), kgo.Balancers(streamsBalancer{kgo.RangeBalancer()}))
+	if testbed.Has(testbed.ConsumerProtocol) {
+		join("modern", false, kgo.ConsumerGroup(topic+"modern"), kgo.DisableAutoCommit(), kgo.ServerSideBalancer())
+	}
+	if testbed.Has(testbed.ShareGroups) {
+		join("share", false, kgo.ShareGroup(topic+"share"))
+	}
+	if testbed.Has(testbed.StreamsGroups) {
+		want["streams"] = facts{true, nil} // a member gets tasks only with later heartbeats
 	}
 
 	var problem error
 	hasJoined := false
 	err := poll.Until(ctx, 100*time.Millisecond, time.Second, func() (bool, error) {
-		if !hasJoined {
+		if want["streams"].streams && !hasJoined {
 			problem = joinStreamsGroup(ctx, cluster.Client(t), topic+"streams", topic)
 			hasJoined = problem == nil
 			return false, nil

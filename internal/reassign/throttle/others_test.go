@@ -85,7 +85,7 @@ func TestRatesStayForAReassignmentThatHasJustBegun(t *testing.T) {
 	rec := testbed.Record(t, b.cluster)
 	first, second := throttle.New(b.client(rec.BootstrapServers()...), limit), throttle.New(b.client(), limit)
 	b.quiet(b.covered(first.Set(t.Context(), []throttle.Move{move(one, 0, []int32{1}, []int32{2})})))
-	m := move(two, 0, []int32{1}, []int32{2})
+	m := move(two, 0, []int32{1}, []int32{2, 3}) // broker 3 keeps its rates, so the move outlasts the gap
 	var begin sync.Once
 	stop := rec.Intercept(func(q testbed.Request) testbed.Verdict {
 		if q.Key == keyIncremental && q.Body.(*kmsg.IncrementalAlterConfigsRequest).Resources[0].ResourceType == kmsg.ConfigResourceTypeBroker {
@@ -112,7 +112,7 @@ func TestRatesStayForAReassignmentThatHasJustBegun(t *testing.T) {
 	b.reassign(move(two, 0, nil, nil)) // cancelled
 	b.ended(m)
 	b.quiet(second.Release(t.Context(), nil))
-	b.clean([]string{one, two}, 1, 2)
+	b.clean([]string{one, two}, 1, 2, 3)
 }
 
 // A reassignment by another tool continues and keeps its entries, a "*" and the rate that it needs.

@@ -20,10 +20,12 @@ type Feature struct {
 var (
 	ACLs               = Feature{"the authorizers of KIP-504", 2, 4, ""}
 	Quorum             = Feature{"a controller quorum", 3, 0, KRaft}
+	AtomicConfigs      = Feature{"atomic changes of single configs", 3, 0, KRaft}
 	ZeroQuotas         = Feature{"quotas of 0", 2, 6, ZooKeeper}
 	ClientMetrics      = Feature{"client metrics subscriptions", 3, 7, KRaft}
 	TieredDisablement  = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
 	UncleanByQuorum    = Feature{"unclean elections by a controller quorum", 3, 9, KRaft}
+	ConsumerProtocol   = Feature{"the consumer protocol of KIP-848", 4, 0, KRaft}
 	GroupConfigs       = Feature{"group configs", 4, 0, KRaft}
 	FencedBrokers      = Feature{"the list of fenced brokers", 4, 0, KRaft}
 	StricterDefaults   = Feature{"the defaults and minimums of KIP-1030", 4, 0, KRaft}
@@ -31,6 +33,7 @@ var (
 	TwoPhaseCommit     = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
 	TieredEmptyPolicy  = Feature{"tiered storage with an empty cleanup.policy", 4, 2, KRaft}
 	ShareGroups        = Feature{"share groups", 4, 2, KRaft}
+	StreamsGroups      = Feature{"streams groups", 4, 2, KRaft}
 	Cordons            = Feature{"cordoned log directories", 4, 3, KRaft}
 	DescribedProviders = Feature{"a description of config.providers", 4, 4, KRaft}
 	AddressRanges      = Feature{"address ranges in ACLs", 4, 4, KRaft}
@@ -57,5 +60,25 @@ func Needs(t testing.TB, f Feature) {
 	t.Helper()
 	if !Has(f) {
 		t.Skipf("did not run: it needs %s", f)
+	}
+}
+
+// ByMode returns what a test expects of the [Selected] Kafka, such as the words of a rejection.
+func ByMode[T any](withKRaft, withZooKeeper T) T {
+	if Has(Quorum) {
+		return withKRaft
+	}
+	return withZooKeeper
+}
+
+// HasResource reports whether the [Selected] Kafka has the objects of a resource type.
+func HasResource(typeName string) bool {
+	switch typeName {
+	case "kafka_group_config":
+		return Has(GroupConfigs)
+	case "kafka_client_metrics_config":
+		return Has(ClientMetrics)
+	default:
+		return true
 	}
 }
