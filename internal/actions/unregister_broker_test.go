@@ -54,6 +54,7 @@ func (h harness) expectNotUnregistered(id int, says ...string) {
 }
 
 func TestUnregisterAsksEveryBroker(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	topic := newHarness(t, testbed.Shared(t)).topic(1)
 	for broker := 1; broker <= 3; broker++ {
 		h := newHarness(t, testbed.Shared(t))
@@ -63,6 +64,7 @@ func TestUnregisterAsksEveryBroker(t *testing.T) {
 }
 
 func TestUnregisterRejectsAFencedBrokerThatRuns(t *testing.T) {
+	testbed.Needs(t, testbed.FencedBrokers)
 	h := newHarness(t, testbed.Shared(t))
 	h.editResponses(func(_ int, response kmsg.Response) {
 		switch r := response.(type) {
@@ -79,6 +81,7 @@ func TestUnregisterRejectsAFencedBrokerThatRuns(t *testing.T) {
 }
 
 func TestUnregisterWarnsOfAnUnknownBroker(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	_, diags := newHarness(t, testbed.Shared(t)).Invoke(unregisterBroker, values{"broker_id": absentBroker})
 	diags.OneWarning(t).Expect(t, "Broker 99 is not registered", "check broker_id")
 }

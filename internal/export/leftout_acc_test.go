@@ -28,12 +28,14 @@ func TestAccExport_oddObjects(t *testing.T) {
 		h.Create("kafka_quota", quota("e\u0301")),
 		h.Create("kafka_quota", quota("|user")),
 		h.Create("kafka_quota", quota(",client-id=c")),
-		h.Create("kafka_group_config", values{"group": prefix + "e\u0301", "config": configs{"consumer.session.timeout.ms": "50000"}}),
 		h.Create("kafka_user_scram_credential", values{"username": prefix + "|SCRAM-SHA-256", "scram_mechanism": "SCRAM-SHA-512", "password": "x"}),
 		h.Create("kafka_acl", values{
 			"acl_principal": "User:" + prefix, "acl_operation": "Read", "acl_permission_type": "Allow",
 			"resource_type": "Group", "resource_name": "g|*|Read|Allow|Topic|z",
 		}),
+	}
+	if testbed.Has(testbed.GroupConfigs) {
+		odd = append(odd, h.Create("kafka_group_config", values{"group": prefix + "e\u0301", "config": configs{"consumer.session.timeout.ms": "50000"}}))
 	}
 	for _, r := range append(odd, h.Create("kafka_quota", quota(""))) {
 		defer h.Destroy(r)

@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // All brokers run, and the cluster has no ACLs.
@@ -20,7 +22,7 @@ func TestRegisteredBrokersAndPermission(t *testing.T) {
 	ctx := testContext(t)
 	client, _ := sharedClient(t)
 	brokers, complete, err := client.RegisteredBrokers(ctx)
-	if err != nil || !complete || len(brokers) != 3 || brokers[0].ID != 1 || brokers[0].Rack == "" || brokers[0].Fenced {
+	if err != nil || complete != testbed.Has(testbed.FencedBrokers) || len(brokers) != 3 || brokers[0].ID != 1 || brokers[0].Rack == "" || brokers[0].Fenced {
 		t.Errorf("got %+v, %v", brokers, err)
 	}
 	if may, err := client.MayAlterCluster(ctx); !may || err != nil {
@@ -49,6 +51,7 @@ func TestClusterWithoutFencedBrokersIsNotAskedForThemAgain(t *testing.T) {
 
 // Each new connection returns the features, so they cost no request.
 func TestFeaturesAreKnownFromTheConnection(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	client, _, recorder := recordedClient(t, time.Second)
 	features, err := client.Features(testContext(t))
 	if err != nil || features["metadata.version"] == 0 || !client.spreadsWrites() {

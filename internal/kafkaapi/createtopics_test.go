@@ -218,9 +218,9 @@ func TestAddPartitions(t *testing.T) {
 		}{
 			{NewPartitions{Topic: wanted, Count: 4, Replicas: [][]int32{{3, 1}, {1, 3}}}, "", nil},
 			{NewPartitions{Topic: anywhere, Count: 3}, "", nil},
-			{NewPartitions{Topic: same, Count: 2}, "INVALID_PARTITIONS: Topic already has 2 partition(s).", ErrInvalidReplicas},
-			{NewPartitions{Topic: short, Count: 3, Replicas: [][]int32{{1}}}, "not consistent with previous partitions", ErrInvalidReplicas},
-			{NewPartitions{Topic: unknown, Count: 3, Replicas: [][]int32{{1, 99}}}, "no such broker is registered", ErrInvalidReplicas},
+			{NewPartitions{Topic: same, Count: 2}, "INVALID_PARTITIONS: Topic already has 2 partition", ErrInvalidReplicas},
+			{NewPartitions{Topic: short, Count: 3, Replicas: [][]int32{{1}}}, testbed.ByMode("not consistent with previous partitions", "Inconsistent replication factor"), ErrInvalidReplicas},
+			{NewPartitions{Topic: unknown, Count: 3, Replicas: [][]int32{{1, 99}}}, testbed.ByMode("no such broker is registered", "Unknown broker"), ErrInvalidReplicas},
 			{NewPartitions{Topic: wanted + "-absent", Count: 3}, "UNKNOWN_TOPIC_OR_PARTITION", ErrUnknownTopic},
 		} {
 			err := client.AddPartitions(ctx, tt.added, validateOnly)

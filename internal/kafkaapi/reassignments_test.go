@@ -30,7 +30,7 @@ func TestMovePartitions(t *testing.T) {
 	})
 
 	rejected := results[topic]
-	for p, says := range map[int32]string{1: "99", 2: "more than once", 3: "", 7: "UNKNOWN_TOPIC_OR_PARTITION"} {
+	for p, says := range map[int32]string{1: "99", 2: testbed.ByMode("more than once", "Duplicate replica"), 3: "", 7: "UNKNOWN_TOPIC_OR_PARTITION"} {
 		var e *Error
 		if !errors.As(rejected[p], &e) || !strings.Contains(e.Error(), says) || p != 7 && !errors.Is(e, ErrInvalidReplicas) && p != 3 || p != 3 && e.Message == "" {
 			t.Errorf("partition %d is rejected with %v", p, rejected[p])

@@ -481,6 +481,7 @@ func TestQuotaDelaysWrites(t *testing.T) {
 // The controller's quota delays requests that add partitions. Others are sent at once, on a connection
 // that the broker reads.
 func TestQuotaOfTheControllerDelaysNoReads(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	ctx := testContext(t)
 	cluster := testbed.Shared(t)
 	topic := cluster.UniqueTopic(t, 1, 1)

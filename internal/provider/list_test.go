@@ -150,6 +150,9 @@ func TestEachTypeIsListed(t *testing.T) {
 		"kafka_group_config":          {values{"group": name, "config": values{"consumer.session.timeout.ms": "50000"}}, nil, name},
 		"kafka_broker_config":         {nil, nil, "broker 1"},
 	} {
+		if !testbed.HasResource(typeName) {
+			continue
+		}
 		if c.config != nil {
 			r := h.Create(typeName, c.config)
 			defer h.Destroy(r)

@@ -34,6 +34,11 @@ func TestMain(m *testing.M) { own.Main(m) }
 func TestAccBlocks_apply(t *testing.T) {
 	groups := map[string][]block{}
 	for _, b := range blocks(t)[applied] {
+		if typeName := "kafka_" + strings.TrimSuffix(filepath.Base(b.page), ".md"); !testbed.HasResource(typeName) {
+			t.Logf("%s is left out: this Kafka has no %s", b, typeName)
+			continue
+		}
+
 		group := "all"
 		if strings.Contains(b.text, "kafka_broker_config") {
 			group = b.page

@@ -145,6 +145,7 @@ func TestErrorCodesOfFacts(t *testing.T) {
 
 	for key, f := range factRequests {
 		t.Run(key.Name(), func(t *testing.T) {
+			testbed.NeedsRequest(t, key)
 			usual, err := f.readWithCode(t, key, topic, 0)
 			if usual == 0 || err != nil {
 				t.Fatalf("Without a code, the client sends %d requests and returns %v", usual, err)

@@ -380,6 +380,10 @@ func TestErrorCodes(t *testing.T) {
 		for _, reaction := range r.all {
 			for i, name := range strings.Fields(reaction.codes) {
 				t.Run(fmt.Sprintf("%s/%s", kmsg.NameForKey(int16(r.request)), name), func(t *testing.T) {
+					testbed.NeedsRequest(t, r.request)
+					if name == "TOPIC_ALREADY_EXISTS" {
+						testbed.Needs(t, testbed.PromptDeletion) // otherwise the code can mean that a deletion has not ended
+					}
 					t.Parallel()
 					for _, one := range reaction.trials(trial{request: r.request, level: r.level, code: codes[name]}, i == 0) {
 						one.run(t)

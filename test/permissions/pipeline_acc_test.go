@@ -175,7 +175,7 @@ var mistakeMessages = map[string]string{
 	`kafka_topic_config.existing["word"]`:  "Invalid value zip",
 	`kafka_topic_config.existing["range"]`: "no more than 1",
 	"kafka_topic.name":                     `Did you mean "cleanup.policy"?`,
-	"kafka_topic.replicas":                 "only 3 broker",
+	"kafka_topic.replicas":                 testbed.ByMode("only 3 broker", "available brokers: 3"),
 	"kafka_broker_config.static":           "cannot be updated dynamically",
 	"kafka_broker_config.name":             `Did you mean "log.retention.ms"?`,
 }

@@ -108,11 +108,14 @@ func TestPlanUserGetsOneWarningWithoutAdvice(t *testing.T) {
 
 	changes := []plannedChange{
 		{h.Resource("kafka_quota"), values{"entity": values{"user": name}, "config": values{"producer_byte_rate": 5000000}}},
-		{h.Resource("kafka_group_config"), values{"group": name, "config": configs{"consumer.session.timeout.ms": "50000"}}},
 		{h.Resource(brokerConfig), values{"broker_id": 1, "config": configs{"log.cleaner.backoff.ms": "9000"}}},
 		{h.applied(topicAssignment, withReplicas(moved, on(1))), withReplicas(moved, on(2))},
 		{h.applied(topicAssignment, withReplicas(grown, on(1))), withReplicas(grown, on(1), on(2))},
 	}
+	if testbed.Has(testbed.GroupConfigs) {
+		changes = append(changes, plannedChange{h.Resource("kafka_group_config"), values{"group": name, "config": configs{"consumer.session.timeout.ms": "50000"}}})
+	}
+
 	for first := range changes {
 		said := h.planTogether(append(changes[first:], changes[:first]...)...).String()
 		if strings.Count(said, "the principal lacks") != 1 || strings.Contains(said, "Grant") || strings.Contains(said, "plan_validation") {

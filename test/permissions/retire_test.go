@@ -6,9 +6,12 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 func TestUnregisterBroker(t *testing.T) {
+	testbed.Needs(t, testbed.Quorum)
 	const name = "kafka_unregister_broker"
 	h, absent := newHarness(t), values{"broker_id": 99}
 	all := set(t, invoke, name, "*")

@@ -91,8 +91,10 @@ func TestNewTopicOfAPlanUser(t *testing.T) {
 	topic := values{"name": testbed.UniqueName(t)}
 
 	for _, hasStandIn := range []bool{false, true} {
+		tooFew := "3 broker"
 		if hasStandIn {
 			h.grant(mayValidate)
+			tooFew = testbed.ByMode(tooFew, "available brokers: 3")
 		}
 
 		for _, c := range []struct {
@@ -101,8 +103,8 @@ func TestNewTopicOfAPlanUser(t *testing.T) {
 		}{
 			{topic.With("config", configs{"cleanup.polcy": "compact"}), `config["cleanup.polcy"]`, `Did you mean "cleanup.policy"?`},
 			{topic.With("config", configs{"retention.ms": "7d"}), `config["retention.ms"]`, "7d"},
-			{topic.With("replication_factor", 5), "replication_factor", "3 broker"},
-			{topic.With("assignment", assignmentOf(on(7))), "assignment", "broker 7"},
+			{topic.With("replication_factor", 5), "replication_factor", tooFew},
+			{topic.With("assignment", assignmentOf(on(7))), "assignment", testbed.ByMode("broker 7", "replicas [7]")},
 			{values{"name": existing}, "name", "already exists"},
 			{values{"name": strings.TrimSuffix(existing, ".a") + "_a"}, "name", "collides"},
 		} {
@@ -202,15 +204,13 @@ func TestEveryBrokerOfAPlanIsChecked(t *testing.T) {
 	}
 }
 
-func TestGroupsAndSubscriptionsOfAPlanUser(t *testing.T) {
+func TestGroupsOfAPlanUser(t *testing.T) {
+	testbed.Needs(t, testbed.GroupConfigs)
 	h := newHarness(t)
 	h.grantReading()
 	name := testbed.UniqueName(t)
 	group := func(key, value string) acctest.Diagnostics {
 		return h.Plan(h.Resource("kafka_group_config"), values{"group": name, "config": configs{key: value}}).Diagnostics
-	}
-	subscription := func(key string) acctest.Diagnostics {
-		return h.Plan(h.Resource("kafka_client_metrics_config"), values{"name": name, "config": configs{"metrics": "*", key: "1000"}}).Diagnostics
 	}
 
 	group("consumer.session.timeout.ms", "50000").OneWarning(t).Expect(t, "ALTER_CONFIGS on Group")
@@ -221,6 +221,16 @@ func TestGroupsAndSubscriptionsOfAPlanUser(t *testing.T) {
 	internal := values{"group": name, "config": configs{"streams.num.warmup.replicas": "1"}}
 	h.admin.Plan(h.Resource("kafka_group_config"), internal).Diagnostics.NoErrors(t)
 	group("streams.num.warmup.replicas", "1").NoErrors(t)
+}
+
+func TestSubscriptionsOfAPlanUser(t *testing.T) {
+	testbed.Needs(t, testbed.ClientMetrics)
+	h := newHarness(t)
+	h.grantReading()
+	name := testbed.UniqueName(t)
+	subscription := func(key string) acctest.Diagnostics {
+		return h.Plan(h.Resource("kafka_client_metrics_config"), values{"name": name, "config": configs{"metrics": "*", key: "1000"}}).Diagnostics
+	}
 
 	subscription("interval.ms").OneWarning(t).Expect(t, "ALTER_CONFIGS on Cluster")
 	subscription("intervall.ms").One(t).Expect(t, name, `Did you mean "interval.ms"?`)

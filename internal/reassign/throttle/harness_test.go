@@ -143,6 +143,7 @@ func (b bench) setRates(broker int32, configs map[string]string) {
 		if err := alterBroker(context.Background(), admin, broker, gone); err != nil {
 			b.t.Errorf("Remove rates of broker %d: %v", broker, err)
 		}
+		b.cluster.WaitConfigsApplied(b.t) // or the next test takes them for the rates of another tool
 	})
 	b.waitFor("the rates to show", func() error {
 		for key, value := range configs {

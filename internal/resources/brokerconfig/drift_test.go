@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 func TestConfigAddedOutsideTerraformIsResetOnThatBrokerOnly(t *testing.T) {
@@ -122,6 +123,7 @@ func TestUnmanagedKeysStay(t *testing.T) {
 }
 
 func TestTwoAppliesAtOnceKeepBothChanges(t *testing.T) {
+	testbed.Needs(t, testbed.AtomicConfigs)
 	h := newHarness(t)
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.roll.jitter.ms": "7000"})
 	first, second := h.Create(typeName, ofBroker(1, configs{"log.roll.jitter.ms": "7000"})), h.Resource(typeName)

@@ -134,6 +134,7 @@ func TestChangesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 					h.SetUp(steps[i].resource, named(s.before))
 				}
 			}
+			h.Cluster.WaitConfigsApplied(t)
 			h.Cluster.ProduceAged(t, topic, 0, 5, tenDays)
 			h.Provider["plan_validation"], h.Provider["fail_on_risks"] = "off", []string{"data_loss", "outage"}
 
@@ -180,6 +181,7 @@ func TestRenamedConfigsHaveOneVerdict(t *testing.T) {
 	topic := h.topicOn(1)
 	config := values{"topic": topic, "config": configs{"retention.ms": oneMonth}}
 	steps := []step{{resource: h.Create(topicConfig, config)}, {resource: h.Resource(topicConfig), after: config}}
+	h.Cluster.WaitConfigsApplied(t)
 	h.Cluster.ProduceAged(t, topic, 0, 5, tenDays)
 	h.Provider["fail_on_risks"] = []string{"data_loss"}
 
@@ -276,6 +278,7 @@ resource "kafka_topic_assignment" "orders" {
 
 	write(oneMonth, `"retention.ms" = `+oneMonth, 1)
 	w.Run("apply", "-auto-approve").Succeeds()
+	h.Cluster.WaitConfigsApplied(t)
 	h.Cluster.ProduceAged(t, topic, 0, 5, tenDays)
 	write(oneDay, `"min.insync.replicas" = 2`, 3)
 	w.FailOnRisks()

@@ -94,10 +94,7 @@ func TestPrefixOfACLsIsAWarning(t *testing.T) {
 func TestPlanShowsWhatBrokersReject(t *testing.T) {
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	alice := values{"user": t.Name()}
-	fraction := "fractional"
-	if !testbed.Has(testbed.Quorum) {
-		fraction = "must be a LONG"
-	}
+	fraction := testbed.ByMode("fractional", "must be a LONG")
 
 	for name, c := range map[string]struct {
 		config      values

@@ -82,7 +82,10 @@ func (b bench) fillPartition(topic string, p int32) {
 
 // hold throttles the topic, so that reassignments of the data that fill wrote do not end before
 // release.
-func (b bench) hold(topic string) { b.throttled(topic, kadm.SetConfig) }
+func (b bench) hold(topic string) {
+	b.throttled(topic, kadm.SetConfig)
+	b.cluster.WaitConfigsApplied(b.t)
+}
 
 func (b bench) release(topic string) { b.throttled(topic, kadm.DeleteConfig) }
 

@@ -15,9 +15,10 @@ func lacks(keys ...kmsg.Key) imitation {
 	return lacksAPIs(func(key kmsg.Key) bool { return slices.Contains(keys, key) })
 }
 
-// lacksAPIsAfter removes all APIs that are newer than last.
+// lacksAPIsAfter removes all APIs that are newer than last. Such a platform is no Apache Kafka, so it also lacks
+// LeaderAndIsr, by which a client knows brokers with ZooKeeper.
 func lacksAPIsAfter(last kmsg.Key) imitation {
-	return lacksAPIs(func(key kmsg.Key) bool { return key > last })
+	return lacksAPIs(func(key kmsg.Key) bool { return key > last || key == kmsg.LeaderAndISR })
 }
 
 // lacksAPIs removes APIs from ApiVersions, and closes the connection of a client that uses one anyway.

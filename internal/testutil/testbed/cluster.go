@@ -51,6 +51,9 @@ type Cluster struct {
 	// published has the ports of a cluster in Docker, keyed by node ID, including spare brokers.
 	published map[int]nodePorts
 
+	// marking lets one test at a time use the config of WaitConfigsApplied.
+	marking sync.Mutex
+
 	// faults is nil unless Options.Proxied is set.
 	faults *Faults
 	// attached has the brokers of a cluster that another process runs. run is nil then.

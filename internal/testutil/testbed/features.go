@@ -5,6 +5,8 @@ package testbed
 import (
 	"fmt"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Feature is something that not every Kafka has.
@@ -21,6 +23,7 @@ var (
 	ACLs               = Feature{"the authorizers of KIP-504", 2, 4, ""}
 	Quorum             = Feature{"a controller quorum", 3, 0, KRaft}
 	AtomicConfigs      = Feature{"atomic changes of single configs", 3, 0, KRaft}
+	PromptDeletion     = Feature{"topic names that are free at once after a deletion", 3, 0, KRaft}
 	ZeroQuotas         = Feature{"quotas of 0", 2, 6, ZooKeeper}
 	ClientMetrics      = Feature{"client metrics subscriptions", 3, 7, KRaft}
 	TieredDisablement  = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
@@ -80,5 +83,24 @@ func HasResource(typeName string) bool {
 		return Has(ClientMetrics)
 	default:
 		return true
+	}
+}
+
+// requestFeatures has the requests that not every Kafka 3 has.
+var requestFeatures = map[kmsg.Key]Feature{
+	kmsg.DescribeQuorum:            Quorum,
+	kmsg.UnregisterBroker:          Quorum,
+	kmsg.ListConfigResources:       ClientMetrics,
+	kmsg.ConsumerGroupDescribe:     ConsumerProtocol,
+	kmsg.ShareGroupDescribe:        ShareGroups,
+	kmsg.DescribeShareGroupOffsets: ShareGroups,
+	kmsg.StreamsGroupDescribe:      StreamsGroups,
+}
+
+// NeedsRequest skips a test unless the [Selected] Kafka has the feature of a request.
+func NeedsRequest(t testing.TB, key kmsg.Key) {
+	t.Helper()
+	if f, isListed := requestFeatures[key]; isListed {
+		Needs(t, f)
 	}
 }

@@ -62,7 +62,10 @@ func (o *kafkaClient) validationError(ctx context.Context, topic, key, value str
 	if err != nil {
 		return "", err
 	}
-	return answer.ErrMessage, nil
+
+	// With ZooKeeper, it begins with the topic in Java's notation, which the provider leaves out.
+	prefix := fmt.Sprintf("Invalid config value for resource ConfigResource(type=TOPIC, name='%s'): ", topic)
+	return strings.TrimPrefix(answer.ErrMessage, prefix), nil
 }
 
 func alterError(answers kadm.AlterConfigsResponses, err error) error {
