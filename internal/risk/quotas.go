@@ -15,11 +15,15 @@ type QuotaChange struct {
 	// Entity is its name, such as user=alice.
 	Entity    string
 	Was, Will map[string]float64
+	// Inherited has the quotas of Will that the entity does not declare. Kafka does not check these again.
+	Inherited map[string]bool
 	// LimitsSelf says that the entity's MutationRate applies to Terraform.
 	LimitsSelf bool
 	// OfAllAddresses says that the entity is the default for IP addresses.
 	OfAllAddresses bool
-	Dialect        ConfigDialect
+	// OfUnknownEntity says that the plan does not know the entity.
+	OfUnknownEntity bool
+	Dialect         ConfigDialect
 }
 
 // MutationRate is the quota of partitions per second that a client may create or delete (KIP-599).
@@ -37,6 +41,8 @@ const (
 	minByteRate = 512
 	// Below minMutationRate, three partitions use up the default timeout of a resource.
 	minMutationRate = 0.01
+	// Kafka rejects a fraction of a connection, except up to roundsToZero.
+	roundsToZero = 1e-6
 )
 
 // QuotaKeys returns the quotas that have rules.
@@ -53,7 +59,7 @@ func (c QuotaChange) Findings() []Finding {
 	for _, key := range QuotaKeys() {
 		was, had := c.Was[key]
 		will, has := c.Will[key]
-		isRejected := will <= 0 && !c.Dialect.StoresZeroQuotas
+		isRejected := will <= 0 && !c.Dialect.StoresZeroQuotas && !c.Inherited[key]
 		if !has || isRejected || had && will == was || was > 0 && will > was {
 			continue
 		}
@@ -105,14 +111,21 @@ func (c QuotaChange) fewMutations(will float64) []Finding {
 	}
 }
 
-// noConnections: the lowest positive rate still admits a connection each second. A rate of 0 for one address may block
-// it on purpose.
+// noConnections: a rate of 1 still admits a connection each second. A rate of 0 for one address may block it on purpose.
 func (c QuotaChange) noConnections(will float64) []Finding {
-	switch {
-	case c.OfAllAddresses && will <= 0:
+	switch blocks := will <= roundsToZero; {
+	case blocks && c.OfAllAddresses:
 		return c.harm(Lockout, "Quota will lock out Terraform and other clients", fmt.Sprintf(
 			"%s of %q will be %v. Brokers then close each new connection from an address without a quota of its own, "+
 				"even the one that would undo this. %s", addressRate, c.Entity, will, notUnlimited))
+	case blocks && c.OfUnknownEntity:
+		return []Finding{Note("Quota will block an address", fmt.Sprintf(
+			"%s will be %v for an address that is not known until the apply. If that is <default>, "+
+				"brokers lock out Terraform and other clients. %s", addressRate, will, notUnlimited))}
+	case blocks && c.Inherited[addressRate]:
+		return []Finding{Note("Default quota will block an address", fmt.Sprintf(
+			"Without its own %s, %q gets the default of %v, and brokers close its new connections. "+
+				"Keep the quota if Terraform or an application uses that address.", addressRate, c.Entity, will))}
 	case c.OfAllAddresses && math.IsNaN(will) && c.Dialect.StoresZeroQuotas:
 		return c.unknown(Lockout, addressRate)
 	default:

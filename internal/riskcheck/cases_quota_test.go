@@ -35,9 +35,22 @@ func quotaValueCases() cases {
 		return setQuotas(kafkaapi.QuotaEntity{IP: address}, kafkaapi.Quotas{"connection_creation_rate": rate})
 	}
 	zooKeeper := func(c *fakeCluster) { c.configDialect.StoresZeroQuotas = true }
+	oneAddress := kafkaapi.QuotaEntity{IP: "10.0.0.1"}
+	onlyOneAddress := func(c *fakeCluster) {
+		c.quotas[kafkaapi.QuotaEntity{IP: kafkaapi.QuotaDefault}] = kafkaapi.Quotas{"connection_creation_rate": 0}
+		c.quotas[oneAddress] = kafkaapi.Quotas{"connection_creation_rate": 100}
+	}
+	blockUnknown := setQuotas(UnknownEntity(), kafkaapi.Quotas{"connection_creation_rate": 0})
 
 	return cases{
 		harm: scenarios{
+			"a rate that brokers round to 0": {change: connections(kafkaapi.QuotaDefault, 1e-7), want: want{harm("lockout:quota/ip=<default>")}},
+			"an address inherits 0":          {given: given{zooKeeper, onlyOneAddress}, change: setQuotas(oneAddress, nil), want: want{note("will block", "ip=10.0.0.1")}},
+			"0 for an unknown address":       {given: given{zooKeeper}, change: blockUnknown, want: want{note("not known until the apply")}},
+			"a default of 0 from before KRaft": {
+				given:  given{hasQuota("app", rate, 1e6), hasQuota(everyUser, rate, 0)},
+				change: setQuotas(kafkaapi.QuotaEntity{User: "app"}, nil), want: want{harm("outage:quota/user=app")},
+			},
 			"a first rate of 0":      {given: given{zooKeeper}, change: setQuota("app", rate, 0), want: want{harm("outage:quota/user=app")}},
 			"no connections at all":  {given: given{zooKeeper}, change: connections(kafkaapi.QuotaDefault, 0), want: want{harm("lockout:quota/ip=<default>")}},
 			"a rate below one batch": {change: setQuota("app", rate, 511), want: want{harm("outage:quota/user=app")}},
@@ -50,16 +63,19 @@ func quotaValueCases() cases {
 			"Terraform's client ID":      {change: slowClient("provider"), want: want{harm("lockout:quota/client-id=provider")}},
 		},
 		beside: scenarios{
-			"KRaft rejects 0":               {change: setQuota("app", rate, 0)},
-			"a removal without a default":   {given: given{zooKeeper, hasQuota("app", rate, 5)}, change: setQuotas(kafkaapi.QuotaEntity{User: "app"}, nil)},
-			"one address is blocked":        {given: given{zooKeeper}, change: connections("10.0.0.1", 0)},
-			"one connection each second":    {change: connections(kafkaapi.QuotaDefault, 1)},
-			"unknown connections on KRaft":  {change: connections(kafkaapi.QuotaDefault, math.NaN())},
-			"a rate of one batch":           {change: setQuota("app", rate, 512)},
-			"a low rate rises":              {given: given{hasQuota("app", rate, 10)}, change: setQuota("app", rate, 20)},
-			"the mutations of another user": {change: setQuota("app", mutations, 0.001)},
-			"another client ID":             {change: slowClient("other")},
-			"Terraform has its own quota":   {given: given{hasQuota("terraform", mutations, 10)}, change: setQuota(everyUser, mutations, 0.001)},
+			"KRaft rejects 0 for any address": {change: blockUnknown},
+			"a fraction of a connection":      {change: connections(kafkaapi.QuotaDefault, 0.5)},
+			"the default of 0 is removed":     {given: given{zooKeeper, onlyOneAddress}, change: setQuotas(kafkaapi.QuotaEntity{IP: kafkaapi.QuotaDefault}, nil)},
+			"KRaft rejects 0":                 {change: setQuota("app", rate, 0)},
+			"a removal without a default":     {given: given{zooKeeper, hasQuota("app", rate, 5)}, change: setQuotas(kafkaapi.QuotaEntity{User: "app"}, nil)},
+			"one address is blocked":          {given: given{zooKeeper}, change: connections("10.0.0.1", 0)},
+			"one connection each second":      {change: connections(kafkaapi.QuotaDefault, 1)},
+			"unknown connections on KRaft":    {change: connections(kafkaapi.QuotaDefault, math.NaN())},
+			"a rate of one batch":             {change: setQuota("app", rate, 512)},
+			"a low rate rises":                {given: given{hasQuota("app", rate, 10)}, change: setQuota("app", rate, 20)},
+			"the mutations of another user":   {change: setQuota("app", mutations, 0.001)},
+			"another client ID":               {change: slowClient("other")},
+			"Terraform has its own quota":     {given: given{hasQuota("terraform", mutations, 10)}, change: setQuota(everyUser, mutations, 0.001)},
 		},
 		unread: scenarios{
 			"connections with ZooKeeper": {

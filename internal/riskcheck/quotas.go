@@ -137,19 +137,22 @@ func recompressedAmong(topics []kafkaapi.EntityConfigs) (found []string, reason 
 
 // effectOf returns the quotas in effect for an entity before and after it gets the declared ones.
 func effectOf(all allQuotas, e kafkaapi.QuotaEntity, declared kafkaapi.Quotas, self risk.Self) risk.QuotaChange {
-	change := risk.QuotaChange{Entity: e.String(), Was: kafkaapi.Quotas{}, Will: kafkaapi.Quotas{}}
-	for _, inherited := range slices.Backward(precedence(e.User, e.ClientID)) {
+	change := risk.QuotaChange{Entity: e.String(), Was: kafkaapi.Quotas{}, Will: kafkaapi.Quotas{}, Inherited: map[string]bool{}}
+	for _, inherited := range slices.Backward(precedence(e)) {
 		maps.Copy(change.Was, all[inherited])
 		if inherited != e {
 			maps.Copy(change.Will, all[inherited])
 		}
 	}
-	maps.Copy(change.Was, all[e]) // precedence has no addresses
+	for key := range change.Will {
+		_, isDeclared := declared[key]
+		change.Inherited[key] = !isDeclared
+	}
 	maps.Copy(change.Will, declared)
-	change.OfAllAddresses = e.IP == kafkaapi.QuotaDefault
+	change.OfAllAddresses, change.OfUnknownEntity = e.IP == kafkaapi.QuotaDefault, e == UnknownEntity()
 
 	change.LimitsSelf = slices.ContainsFunc(self.Users(), func(name string) bool {
-		order := precedence(name, self.ClientID)
+		order := precedence(kafkaapi.QuotaEntity{User: name, ClientID: self.ClientID})
 		i := slices.Index(order, e)
 		overrides := func(other kafkaapi.QuotaEntity) bool { _, has := all[other][risk.MutationRate]; return has }
 		return name != "" && i >= 0 && !slices.ContainsFunc(order[:i], overrides)
@@ -157,8 +160,12 @@ func effectOf(all allQuotas, e kafkaapi.QuotaEntity, declared kafkaapi.Quotas, s
 	return change
 }
 
-// precedence returns the entities whose quotas apply to a client. The first one that has a quota wins (KIP-55).
-func precedence(user, clientID string) []kafkaapi.QuotaEntity {
+// precedence returns the entities whose quotas apply to a client or an address. The first one that has a quota wins (KIP-55).
+func precedence(e kafkaapi.QuotaEntity) []kafkaapi.QuotaEntity {
+	if e.IP != "" {
+		return []kafkaapi.QuotaEntity{e, {IP: kafkaapi.QuotaDefault}}
+	}
+
 	levels := func(name string) []string {
 		if name == "" {
 			return []string{""}
@@ -167,8 +174,8 @@ func precedence(user, clientID string) []kafkaapi.QuotaEntity {
 	}
 
 	var order []kafkaapi.QuotaEntity
-	for _, u := range levels(user) {
-		for _, c := range levels(clientID) {
+	for _, u := range levels(e.User) {
+		for _, c := range levels(e.ClientID) {
 			order = append(order, kafkaapi.QuotaEntity{User: u, ClientID: c})
 		}
 	}
