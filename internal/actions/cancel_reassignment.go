@@ -60,7 +60,7 @@ func (c *CancelReassignment) ModifyPlan(ctx context.Context, req action.ModifyPl
 		return
 	}
 	if !c.run.Kafka.Abilities().Reassigns {
-		resp.Diagnostics.AddError(cancelReassignmentFailure, unsupported("AlterPartitionReassignments"))
+		resp.Diagnostics.AddError(cancelReassignmentFailure, unsupported("AlterPartitionReassignments", "Kafka 2.4 or later"))
 		return
 	}
 

@@ -54,7 +54,7 @@ func (e *ElectLeaders) ModifyPlan(ctx context.Context, req action.ModifyPlanRequ
 		return
 	}
 	if !e.run.Kafka.Abilities().ElectsLeaders {
-		resp.Diagnostics.AddError(electLeadersFailure, unsupported("ElectLeaders"))
+		resp.Diagnostics.AddError(electLeadersFailure, unsupported("ElectLeaders", "Kafka 2.2 or later"))
 		return
 	}
 

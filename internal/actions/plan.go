@@ -28,9 +28,9 @@ func (b *base[Config]) beginPlan(ctx context.Context, req action.ModifyPlanReque
 	return config, !resp.Diagnostics.HasError()
 }
 
-// unsupported returns the detail of an error about a request that the cluster lacks.
-func unsupported(request string) string {
-	return fmt.Sprintf("The cluster does not support the request %s. Remove the action from the configuration.", request)
+// unsupported returns the detail of an error about a request that the cluster lacks. needs is the Kafka that has it.
+func unsupported(request, needs string) string {
+	return fmt.Sprintf("The cluster does not support the request %s, which needs %s. Remove the action from the configuration.", request, needs)
 }
 
 // mayFail turns the errors that an action would have now into warnings of its plan. The same apply may

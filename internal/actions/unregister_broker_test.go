@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -93,4 +94,10 @@ func TestUnregisterNeedsAnID(t *testing.T) {
 		diags.One(t).Expect(t, "broker_id")
 	}
 	h.ExpectNoWrites()
+}
+
+func TestUnregisterNamesTheKafkaThatHasIt(t *testing.T) {
+	h := newHarness(t, testbed.Shared(t))
+	h.Requests.Imitate(platformprofile.EventHubs)
+	h.Walk().PlanAction(unregisterBroker, values{"broker_id": absentBroker}).One(t).Expect(t, "UnregisterBroker", "Kafka 3.0 or later with KRaft")
 }

@@ -87,7 +87,7 @@ func (w *WaitForReassignments) ModifyPlan(ctx context.Context, req action.Modify
 		return
 	}
 	if _, err := w.run.Kafka.AllReassignments(ctx); errors.Is(err, kafkaapi.ErrUnsupported) {
-		resp.Diagnostics.AddError(waitFailure, unsupported("ListPartitionReassignments"))
+		resp.Diagnostics.AddError(waitFailure, unsupported("ListPartitionReassignments", "Kafka 2.4 or later"))
 		return
 	}
 

@@ -42,6 +42,9 @@ func (e *BrokersAwayError) Error() string {
 	return state + ". Kafka says: " + e.rejected.Error()
 }
 
+// IsRejection reports whether Kafka has rejected a request. Otherwise the provider has found the cause.
+func (e *BrokersAwayError) IsRejection() bool { return e.rejected != nil }
+
 func (e *BrokersAwayError) remedy() string {
 	if e.rejected == nil {
 		return "Assign the partition to a running broker, or start one of its brokers; nothing was written."

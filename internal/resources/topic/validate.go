@@ -49,11 +49,7 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 		return diags
 	}
 	if err != nil {
-		summary := fmt.Sprintf("Kafka rejected the planned topic %q", t.Name)
-		if _, collides := errors.AsType[collisionError](err); collides {
-			summary = fmt.Sprintf("Kafka would reject the planned topic %q", t.Name)
-		}
-		return append(diags, r.rejection(ctx, t, summary, err, r.run.PlanValidation == runstate.ValidationWarn))
+		return append(diags, r.rejection(ctx, t, rejectionSummary(t.Name, err), err, r.run.PlanValidation == runstate.ValidationWarn))
 	}
 
 	if notValidated != nil {
@@ -115,6 +111,17 @@ func (r *Resource) askBrokers(ctx context.Context, t declaredTopic, replaces boo
 		err = cmp.Or(err, noReplicas)
 	}
 	return planned, !replaces && !denied && !diagnostics.IsNotValidated(err), err
+}
+
+// rejectionSummary says that Kafka has rejected a topic only if it has.
+func rejectionSummary(name string, err error) string {
+	if _, collides := errors.AsType[collisionError](err); collides {
+		return fmt.Sprintf("Kafka would reject the planned topic %q", name)
+	}
+	if away, ok := errors.AsType[*kafkaapi.BrokersAwayError](err); ok && !away.IsRejection() {
+		return fmt.Sprintf("Kafka cannot start all partitions of the planned topic %q", name)
+	}
+	return fmt.Sprintf("Kafka rejected the planned topic %q", name)
 }
 
 // standInName returns an unused name for the validation of a replacement, because Kafka rejects the name of a topic

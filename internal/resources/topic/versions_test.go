@@ -18,7 +18,10 @@ func TestNewPartitionWithoutALiveBrokerFailsThePlan(t *testing.T) {
 	h.Plan(h.Resource(kafkaTopic), config).Diagnostics.Errors().One(t).Expect(t, "4711")
 
 	h.ImitatePlanUser(false)
-	h.Plan(h.Resource(kafkaTopic), config).Diagnostics.Errors().One(t).Expect(t, "4711")
+	said := h.Plan(h.Resource(kafkaTopic), config).Diagnostics.Errors().One(t)
+	if said.Expect(t, "4711"); said.Contains("Kafka rejected") {
+		t.Errorf("Kafka has not checked the topic: %s", said)
+	}
 }
 
 func TestRiskOfUncleanElectionsNamesTheVersionThatHasThem(t *testing.T) {
