@@ -58,7 +58,7 @@ resource "kafka_user_scram_credential" "user" {
 data "kafka_topic" "read" { name = "NAME.by-hand" }
 `
 
-var secondTeam = fmt.Sprintf(`
+const secondTeam = `
 resource "kafka_topic_config" "configs" {
   topic  = "NAME.configs"
   config = { "retention.ms" = "604800001" }
@@ -70,17 +70,15 @@ resource "kafka_topic_assignment" "replicas" {
 }
 
 resource "kafka_client_metrics_config" "all" {
-  count  = %t ? 1 : 0
   name   = "NAME"
   config = { metrics = "*" }
 }
 
 resource "kafka_group_config" "group" {
-  count  = %t ? 1 : 0
   group  = "NAME"
   config = { "consumer.session.timeout.ms" = "50000" }
 }
-`, testbed.Has(testbed.ClientMetrics), testbed.Has(testbed.GroupConfigs))
+`
 
 // applyAsModule applies resources in a module, and returns the workspace.
 func applyAsModule(t *testing.T, servers []string, resources string) *cli.Workspace {
@@ -129,7 +127,7 @@ func TestAccExport_listUnmanaged(t *testing.T) {
 		defer h.Destroy(r)
 	}
 
-	first, second := applyAsModule(t, servers, named(firstTeam)), applyAsModule(t, servers, named(secondTeam))
+	first, second := applyAsModule(t, servers, named(firstTeam)), applyAsModule(t, servers, named(testbed.SupportedBlocks(secondTeam)))
 	defer first.Run("destroy", "-auto-approve")
 	defer second.Run("destroy", "-auto-approve")
 	first.Write("shown.json", first.Run("show", "-json").Succeeds().Stdout)

@@ -23,11 +23,19 @@ const (
 
 // own is the cluster of this package: three brokers with an authorizer. Each test has its own user.
 var own = testbed.PackageCluster{
-	Options: testbed.Options{Authorizer: true, Listeners: []testbed.Listener{{
+	Options: testbed.Options{Authorizer: true, ServerProperties: shorterLag(), Listeners: []testbed.Listener{{
 		Name: listener, Protocol: "SASL_PLAINTEXT", SASL: &testbed.SASL{Mechanisms: []string{testbed.Plain}, Users: users()},
 	}, {
 		Name: scramListener, Protocol: "SASL_PLAINTEXT", SASL: &testbed.SASL{Mechanisms: []string{testbed.ScramSHA512}},
 	}}},
+}
+
+// shorterLag lets older brokers show each of the many ACLs of these tests in less than the usual half second.
+func shorterLag() map[string]string {
+	if testbed.Has(testbed.PromptMetadata) {
+		return nil
+	}
+	return map[string]string{"metadata.max.idle.interval.ms": "100"}
 }
 
 // taken is the number of users in use.

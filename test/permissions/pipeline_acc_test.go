@@ -3,6 +3,7 @@
 package permissions_test
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -52,7 +53,7 @@ func newPipeline(t *testing.T, cluster *testbed.Cluster) pipeline {
 }
 
 func (p pipeline) declare(resources string) {
-	p.Write("main.tf", strings.ReplaceAll(resources, "NAME", p.prefix))
+	p.Write("main.tf", strings.ReplaceAll(testbed.SupportedBlocks(resources), "NAME", p.prefix))
 }
 
 // enter sets the user and the risks of a job of the workflow, and returns the arguments of its Terraform command.
@@ -207,7 +208,8 @@ func TestAccPipeline(t *testing.T) {
 	t.Log("The pipeline creates each kind of object.")
 	p.declare(firstCommit)
 	p.job("plan").Succeeds().SaysNot("First seen at topic", "missing permission", "did not check")
-	p.job("apply").Succeeds().Says("8 added").SaysNot("permission")
+	added := strings.Count(testbed.SupportedBlocks(firstCommit), "\nresource ")
+	p.job("apply").Succeeds().Says(fmt.Sprintf("%d added", added)).SaysNot("permission")
 
 	t.Log("The plan user sees records, their size and their readers.")
 	orders := p.prefix + "-orders"

@@ -233,5 +233,9 @@ func TestSubscriptionsOfAPlanUser(t *testing.T) {
 	}
 
 	subscription("interval.ms").OneWarning(t).Expect(t, "ALTER_CONFIGS on Cluster")
-	subscription("intervall.ms").One(t).Expect(t, name, `Did you mean "interval.ms"?`)
+	if mistyped := subscription("intervall.ms"); testbed.Has(testbed.DescribedMetrics) {
+		mistyped.One(t).Expect(t, name, `Did you mean "interval.ms"?`)
+	} else {
+		mistyped.OneWarning(t).Expect(t, "could not check it either")
+	}
 }

@@ -31,7 +31,11 @@ func TestLifeCycle(t *testing.T) {
 	p := h.Plan(r, changed)
 	p.Expect(t, acctest.Update, "config", changed["config"])
 	h.ApplyPlan(p).None(t)
-	h.ExpectConfigs(subscription, configs{"metrics": "org.apache.kafka.producer.,org.apache.kafka.consumer.", "match": "client_id=web-[0-9]+"})
+	metrics := "org.apache.kafka.producer., org.apache.kafka.consumer."
+	if testbed.Has(testbed.DescribedMetrics) {
+		metrics = "org.apache.kafka.producer.,org.apache.kafka.consumer."
+	}
+	h.ExpectConfigs(subscription, configs{"metrics": metrics, "match": "client_id=web-[0-9]+"})
 	h.Empty(r, changed)
 
 	h.ChangeConfigs(subscription, acctest.Change{"interval.ms": "5000"})
@@ -70,6 +74,11 @@ func TestSubscriptionWithoutConfigsDoesNotExist(t *testing.T) {
 // An invalid value is an error of the plan on its key, also where the brokers do not name the key.
 func TestInvalidConfigIsAnErrorOfThePlan(t *testing.T) {
 	h := newHarness(t)
+	mistyped := []string{"Unknown client metrics configuration: metric"}
+	if testbed.Has(testbed.DescribedMetrics) {
+		mistyped = append(mistyped, `Did you mean "metrics"?`)
+	}
+
 	for _, c := range []struct {
 		key, value string
 		says       []string
@@ -78,7 +87,7 @@ func TestInvalidConfigIsAnErrorOfThePlan(t *testing.T) {
 		{"interval.ms", "1", []string{"between 100 and 3600000"}},
 		{"match", "client_id", []string{"Illegal client matching pattern: client_id"}},
 		{"match", "client_id=[", []string{"Illegal client matching pattern: client_id=["}},
-		{"metric", "*", []string{"Unknown client metrics configuration: metric", `Did you mean "metrics"?`}},
+		{"metric", "*", mistyped},
 	} {
 		t.Run(c.key+" "+c.value, func(t *testing.T) {
 			h := h.For(t)

@@ -77,9 +77,12 @@ func TestCopyThatStopsProducersIsAWarning(t *testing.T) {
 		}
 	}
 	b.tf.Apply(r, more.With("wait_for_completion", false))
-	if err := b.produceOnce(topic); !errors.Is(err, kerr.NotEnoughReplicas) {
-		t.Errorf("During the copy, a producer gets %v", err)
-	}
+	b.waitFor("the leader to reject producers during the copy", func() error {
+		if err := b.produceOnce(topic); !errors.Is(err, kerr.NotEnoughReplicas) {
+			return errors.Join(errors.New("it does not lack replicas"), err)
+		}
+		return nil
+	})
 	one := "1"
 	if _, err := b.admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: &one}}, topic); err != nil {
 		t.Fatal(err)

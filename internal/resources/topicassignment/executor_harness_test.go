@@ -51,7 +51,9 @@ func (b bench) unlimited() {
 		if err := limitThrottled(b.cluster); err != nil {
 			b.t.Error(err)
 		}
+		b.cluster.WaitConfigsApplied(b.t)
 	})
+	b.cluster.WaitConfigsApplied(b.t)
 }
 
 // copiesAt counts the running copies of each broker: to new replicas, from the leader, which is the

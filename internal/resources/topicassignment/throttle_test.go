@@ -422,12 +422,6 @@ func TestPlanEstimatesTheTimeAtTheThrottle(t *testing.T) {
 	text := warned(t, b.tf.Plan(r, config).Diagnostics, "New replica assignment")
 	mentions(t, text, "(1 MB/s)", "Broker 1 already has a rate that was set outside Terraform, which applies instead", "1.0 kB/s (1000 bytes per second)", "at least 5h")
 	b.unlimited()
-	b.waitFor("the rates to be gone", func() error {
-		if got := b.ratesOf(1); len(got) > 0 {
-			return fmt.Errorf("%v", got)
-		}
-		return nil
-	})
 	text = warned(t, b.tf.Plan(r, config).Diagnostics, "New replica assignment")
 	mentions(t, text, "With the throttle of 977 KiB per second (1 MB/s)", "at least 20s")
 	if strings.Contains(text.Detail, "outside Terraform") {

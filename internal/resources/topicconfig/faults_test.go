@@ -4,12 +4,14 @@ package topicconfig_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -257,6 +259,14 @@ func TestHiddenEmptyAndMissingValuesAreDistinguished(t *testing.T) {
 	b := newBench(t, nil)
 	b.applied(b.declare(configs{"follower.replication.throttled.replicas": ""}))
 	b.inState(configs{"follower.replication.throttled.replicas": ""})
+	// An empty list of throttled replicas is the same as none, so the apply has not waited for it.
+	b.cluster.EachBroker(t, "the empty list", func(ctx context.Context, broker *kgo.Broker) error {
+		own, err := ownAt(ctx, broker, b.topic)
+		if err == nil && len(own) == 0 {
+			return errors.New("the topic has no configs")
+		}
+		return err
+	})
 	b.has(configs{"follower.replication.throttled.replicas": ""})
 	b.rec.Intercept(func(q testbed.Request) testbed.Verdict {
 		if q.Key != int16(kmsg.DescribeConfigs) {

@@ -21,10 +21,6 @@ import (
 // made-up config there for a moment, which tests on the shared cluster must not do.
 func (c *Cluster) WaitConfigsApplied(t testing.TB) {
 	t.Helper()
-	if c.options.Mode != ZooKeeper {
-		return
-	}
-
 	ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout) // it also runs in clean-ups
 	defer cancel()
 	c.marking.Lock()

@@ -4,6 +4,7 @@ package testbed
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -32,6 +33,9 @@ var (
 	GroupConfigs       = Feature{"group configs", 4, 0, KRaft}
 	FencedBrokers      = Feature{"the list of fenced brokers", 4, 0, KRaft}
 	StricterDefaults   = Feature{"the defaults and minimums of KIP-1030", 4, 0, KRaft}
+	DescribedMetrics   = Feature{"the types and defaults of client metrics configs", 4, 0, KRaft}
+	ListedGroups       = Feature{"the list of groups with configs", 4, 1, KRaft}
+	PromptMetadata     = Feature{"the faster metadata of KIP-1166", 4, 1, KRaft}
 	EligibleLeaders    = Feature{"eligible leader replicas by default", 4, 1, KRaft}
 	TwoPhaseCommit     = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
 	TieredEmptyPolicy  = Feature{"tiered storage with an empty cleanup.policy", 4, 2, KRaft}
@@ -86,11 +90,23 @@ func HasResource(typeName string) bool {
 	}
 }
 
-// requestFeatures has the requests that not every Kafka 3 has.
+var resourceBlock = regexp.MustCompile(`(?ms)^resource "(\w+)" [^\n]*\{\n.*?^\}\n`)
+
+// SupportedBlocks returns a formatted configuration without the resources for which [HasResource] is false.
+func SupportedBlocks(hcl string) string {
+	return resourceBlock.ReplaceAllStringFunc(hcl, func(block string) string {
+		if HasResource(resourceBlock.FindStringSubmatch(block)[1]) {
+			return block
+		}
+		return ""
+	})
+}
+
+// requestFeatures has the requests that not every Kafka 3 has in full.
 var requestFeatures = map[kmsg.Key]Feature{
 	kmsg.DescribeQuorum:            Quorum,
 	kmsg.UnregisterBroker:          Quorum,
-	kmsg.ListConfigResources:       ClientMetrics,
+	kmsg.ListConfigResources:       ListedGroups,
 	kmsg.ConsumerGroupDescribe:     ConsumerProtocol,
 	kmsg.ShareGroupDescribe:        ShareGroups,
 	kmsg.DescribeShareGroupOffsets: ShareGroups,
