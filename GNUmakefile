@@ -206,13 +206,6 @@ COMPAT ?= 1
 test-compat: have-jvm ## Configs and replica moves on Kafka 2.2 to 4.4, KRaft and ZooKeeper, plans on 3.0, and a table of the outcomes
 	@cd test/compat && COMPAT='$(COMPAT)' go test -vet=off -count=1 -timeout 60m -run '^TestCompat$$'
 
-# Other packages may still assume Kafka 4.
-.PHONY: test-kafka-3
-test-kafka-3: export TESTBED_KAFKA_VERSION ?= 3.9.2-zookeeper
-test-kafka-3: have-test-tools $(BIN)/testreport ## The packages that are known to pass on Kafka 3 (TESTBED_KAFKA_VERSION)
-	@$(MAKE) --no-print-directory test PKG="$(addprefix ./internal/resources/,brokerconfig topicconfig acl quota scramuser cluster)"
-	@$(call gotest,) -skip Thousand ./test/tiered
-
 # 1 for the default version of Kafka, or another one: make test-configs CONFIGS=3.9.2.
 CONFIGS ?= 1
 

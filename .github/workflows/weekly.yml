@@ -25,8 +25,8 @@ jobs:
         include:
           - target: test-faults
           - target: test-compat
-          - { target: test-kafka-3, kafka: 3.7.2 }
-          - { target: test-kafka-3, kafka: 3.9.2-zookeeper }
+          - { target: test, kafka: 3.7.2 }
+          - { target: test, kafka: 3.9.2-zookeeper }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -24,6 +24,9 @@ type partition = kmsg.MetadataResponseTopicPartition
 var moveCases = []testCase{
 	{name: "declared lists", run: declaredListsAreApplied, needs: reassignments, instead: movesAreRejected},
 	{name: "more and fewer replicas", run: factorChanges, needs: reassignments, instead: movesAreRejected},
+}
+
+var unhealthyCases = []testCase{
 	{name: "a stopped broker", run: withStoppedBroker, needs: reassignments, instead: movesAreRejected},
 	{name: "a replica out of sync", run: withReplicaOutOfSync, needs: reassignments, instead: movesAreRejected},
 	{name: "what the controller completes", run: planKnowsTheController, needs: reassignments, instead: movesAreRejected},

@@ -49,6 +49,11 @@ type platform struct {
 // validates reports whether the brokers check configs and honour validate_only in all requests.
 func (p platform) validates() bool { return p.badValue != "" }
 
+// hasWholeSuite reports whether the weekly workflow runs make test on the platform.
+func (p platform) hasWholeSuite() bool {
+	return p.name == "3.9.2, ZooKeeper" || p.name == "3.7.2, KRaft"
+}
+
 var platforms = []platform{
 	{"4.4.0, separate controller", testbed.Options{Version: "4.4.0", SeparateControllers: true}, nil, "INVALID_CONFIG"},
 	{"4.0.0", testbed.Options{Version: "4.0.0"}, nil, "INVALID_CONFIG"},
@@ -78,12 +83,15 @@ var suites = []struct {
 	cases []testCase
 	// needsValidation: the cases expect brokers to validate plans.
 	needsValidation bool
+	// repeatsMakeTest: make test has tests of the same behavior.
+	repeatsMakeTest bool
 }{
-	{"plans", planCases, false},
-	{"plans without rights", standInCases, false},
-	{"kafka_topic_config", topicCases, true},
-	{"replica moves", moveCases, true},
-	{"kafka_broker_config", brokerCases, true},
+	{name: "plans", cases: planCases},
+	{name: "plans without rights", cases: standInCases},
+	{name: "kafka_topic_config", cases: topicCases, needsValidation: true, repeatsMakeTest: true},
+	{name: "replica moves", cases: moveCases, needsValidation: true, repeatsMakeTest: true},
+	{name: "unhealthy replicas", cases: unhealthyCases, needsValidation: true},
+	{name: "kafka_broker_config", cases: brokerCases, needsValidation: true, repeatsMakeTest: true},
 }
 
 // all reports whether all cases should run.
@@ -119,8 +127,11 @@ func runPlatform(t *testing.T, p platform, results *table) {
 	cluster := testbed.Own(t, p.options)
 	checkOffered(t, cluster, p)
 	for _, suite := range suites {
+		if suite.needsValidation && !p.validates() || suite.repeatsMakeTest && p.hasWholeSuite() {
+			continue
+		}
 		for _, c := range suite.cases {
-			if !c.core && !all() || suite.needsValidation && !p.validates() {
+			if !c.core && !all() {
 				continue
 			}
 			t.Run(suite.name+"/"+c.name, func(t *testing.T) {

@@ -50,7 +50,10 @@ type harness struct {
 
 func newHarness(t *testing.T) harness {
 	t.Helper()
-	testbed.Slow(t, "it needs brokers with tiered storage")
+	// Tiered storage differs most between versions, so make test has it on all but the default one.
+	if version, _ := testbed.Selected(); version == testbed.DefaultVersion {
+		testbed.Slow(t, "it needs brokers with tiered storage")
+	}
 
 	h := harness{Harness: acctest.NewHarness(t, brokers.Cluster(t)), t: t, prefix: testbed.UniqueName(t) + "."}
 	h.Requests.Imitate(testbed.OnlyTopics(h.prefix))

@@ -49,6 +49,7 @@ func TestRejectedLookupsAreRepeated(t *testing.T) {
 // Broker 1 has one topic with 1,000 partitions, and broker 2 has as many in 100 topics. Their records stay local, which
 // saves time: a broker queues the lookups all the same. This test comes last, because the partitions slow down the cluster.
 func TestThousandPartitionsOnABroker(t *testing.T) {
+	testbed.Slow(t, "it fills a thousand tiered partitions")
 	h := newHarness(t)
 	assignments := map[string][][]int32{h.prefix + "large": slices.Repeat([][]int32{{1}}, 1000)}
 	for i := range 100 {
