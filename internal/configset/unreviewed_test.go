@@ -3,6 +3,7 @@
 package configset
 
 import (
+	"slices"
 	"testing"
 )
 
@@ -29,6 +30,7 @@ func TestUnreviewed(t *testing.T) {
 		"a hidden value":            {change: set, prior: writeOnly, own: hidden},
 		"a third value":             {change: set, prior: known, own: is("3"), drifted: 1},
 		"changed before a reset":    {change: reset, prior: known, own: is("3"), drifted: 1},
+		"emptied before a reset":    {change: reset, prior: known, own: is(""), drifted: 1},
 		"reset since":               {change: set, prior: known, drifted: 1},
 		"set since":                 {change: set, own: is("3"), drifted: 1},
 		"a hidden value set since":  {change: set, own: hidden, drifted: 1},
@@ -43,5 +45,12 @@ func TestUnreviewed(t *testing.T) {
 		if again, _ := Unreviewed(c.change, Refresh(c.prior, c.own, c.unmanaged), c.own, c.unmanaged); len(again) > 0 {
 			t.Errorf("%s: still drifted after a refresh", name)
 		}
+	}
+}
+
+func TestOnlyKeepsTheNamedKeys(t *testing.T) {
+	part := Change{Set: map[string]string{"a": "1", "b": "2"}, Delete: []string{"c", "d"}}.Only([]string{"a", "d"})
+	if !slices.Equal(part.Keys(), []string{"a", "d"}) {
+		t.Errorf("The part is %+v", part)
 	}
 }

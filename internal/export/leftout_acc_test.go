@@ -3,7 +3,6 @@
 package export_test
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"strings"
@@ -48,13 +47,7 @@ func TestAccExport_oddObjects(t *testing.T) {
 	}}); err != nil {
 		t.Fatal(err)
 	}
-	h.WaitFor("the largest quota", func(ctx context.Context) error {
-		found, err := admin.DescribeClientQuotas(ctx, true, []kadm.DescribeClientQuotaComponent{{Type: "user", MatchName: &prefix}})
-		if err == nil && found[0].Values[0].Value != math.MaxInt64 {
-			err = fmt.Errorf("it is %v", found)
-		}
-		return err
-	})
+	h.Cluster.WaitConfigsApplied(t)
 
 	servers := h.Cluster.BootstrapServers()
 	w := workspace(t, servers)

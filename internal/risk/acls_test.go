@@ -203,3 +203,15 @@ func TestProtectedCredentialSaysWhatChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestWildcardCoversANameWithAnAsteriskOnlyWithZooKeeper(t *testing.T) {
+	all := scope{"Group", literal, wildcard}
+	for _, d := range []Dialect{{}, {WildcardSkipsAsterisks: true}} {
+		if got := all.covers(d.resource("Group", "*a")); got == d.WildcardSkipsAsterisks {
+			t.Errorf("%+v: an ACL on %s covers the group *a: %t", d, all, got)
+		}
+		if got := d.resource("Group", wildcard).String(); got != `Group "*"` {
+			t.Errorf("%+v: the group with the name * is %s", d, got)
+		}
+	}
+}

@@ -83,3 +83,14 @@ func TestMuchLowerQuotaShowsBothRates(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestOnlyAKnownPolicyEndsPureCompaction(t *testing.T) {
+	for policies, want := range map[[2]string]bool{
+		{"compact", "compact,delete"}: true, {"compact", Unknown}: false, {"delete", "compact,delete"}: false, {"compact", "compact"}: false,
+	} {
+		change := ConfigChange{Was: Values{cleanupPolicy: policies[0]}, Will: Values{cleanupPolicy: policies[1]}}
+		if got := change.EndsPureCompaction(); got != want {
+			t.Errorf("%q: %t", policies, got)
+		}
+	}
+}

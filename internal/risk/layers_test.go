@@ -255,3 +255,17 @@ func TestOutageOfOneEditOfATopic(t *testing.T) {
 		}
 	}
 }
+
+func TestResetAddsNoConfigThatTheBrokersLack(t *testing.T) {
+	if after := (Layers{}).After(Edit{Reset: []string{retentionMs}}); after.Has(retentionMs) {
+		t.Errorf("The layers are %v", after)
+	}
+}
+
+func TestLossIsOnlyWithinALargerOneWithItsReason(t *testing.T) {
+	small, large := Effect{Reason: "age", reach: olderThan(2000)}, Effect{Reason: "age", reach: olderThan(1000)}
+	other := Effect{Reason: "tombstones", reach: large.reach}
+	if !small.isWithin(large) || large.isWithin(small) || small.isWithin(other) {
+		t.Errorf("In a larger one: %t, in a smaller one: %t, in another: %t", small.isWithin(large), large.isWithin(small), small.isWithin(other))
+	}
+}

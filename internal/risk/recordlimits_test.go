@@ -176,3 +176,21 @@ func TestRecordLimitsOfBrokersApplyToThePartitionsThatTheyLead(t *testing.T) {
 		t.Errorf("The leader, another broker, and a topic with its own limit: %q", got)
 	}
 }
+
+func TestLimitIsOnlyWithinALowerOneOfItsRule(t *testing.T) {
+	high, low := loweredLimit{limit: limit{value: 2000}}, loweredLimit{limit: limit{value: 1000}}
+	other := loweredLimit{limit: low.limit, rule: 1}
+	if !high.isWithin(low) || low.isWithin(high) || high.isWithin(other) {
+		t.Errorf("In a lower one: %t, in a higher one: %t, in another: %t", high.isWithin(low), low.isWithin(high), high.isWithin(other))
+	}
+}
+
+func TestOldRecordsDoNotMakeATimestampInTheFutureCertain(t *testing.T) {
+	for offset, want := range map[int64]bool{1050: false, 1090: true} {
+		p := observed{readAt: time.Now()}
+		p.End, p.FirstRecent, p.Newest = 1100, Stamp{Offset: 1000, Time: p.readAt}, Stamp{Offset: offset, Time: p.readAt.Add(time.Hour)}
+		if reason, isCertain := tooFarAhead(limit{value: 1000}, p); reason == "" || isCertain != want {
+			t.Errorf("Offset %d: certain is %t: %s", offset, isCertain, reason)
+		}
+	}
+}

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// WaitConfigsApplied waits until the running brokers use the configs that were written so far. With ZooKeeper, they
-// describe those of a topic before that.
+// WaitConfigsApplied waits until the running brokers use the configs and quotas that were written so far. With
+// ZooKeeper, they describe those of a topic before that.
 //
 // Brokers apply all changes in one order, and describe the cluster default only when they use it. So this sets a
 // made-up config there for a moment, which tests on the shared cluster must not do.
