@@ -32,9 +32,12 @@ func (c *Client) AgreedConfigs(ctx context.Context, first EntityConfigs, opts De
 }
 
 // HasSameOwn reports whether two responses have the same configs that are set on the entity itself.
-func (e EntityConfigs) HasSameOwn(other EntityConfigs) bool { return maps.Equal(e.own(), other.own()) }
+func (e EntityConfigs) HasSameOwn(other EntityConfigs) bool {
+	return maps.Equal(e.OwnValues(), other.OwnValues())
+}
 
-func (e EntityConfigs) own() map[string]string {
+// OwnValues returns the configs that are set on the entity itself.
+func (e EntityConfigs) OwnValues() map[string]string {
 	own := map[string]string{}
 	for _, c := range e.Configs {
 		if e.Entity.Own(c) {

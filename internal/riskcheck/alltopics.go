@@ -41,7 +41,7 @@ func (f *Facts) AllTopicConfigs(ctx context.Context) (own map[string]risk.Values
 		options := kafkaapi.DescribeConfigsOptions{Keys: risk.LayerKeys()}
 		for _, topic := range f.kafka.DescribeConfigs(ctx, topicEntities(names), options) {
 			if topic.Err == nil {
-				found.own[topic.Entity.Name] = ownValues(topic)
+				found.own[topic.Entity.Name] = topic.OwnValues()
 			} else if !errors.Is(topic.Err, kafkaapi.ErrUnknownTopic) {
 				found.notRead = cmp.Or(found.notRead, notRead(topic.Err))
 			}
@@ -57,16 +57,6 @@ func topicEntities(names []string) []kafkaapi.Entity {
 		entities[i] = kafkaapi.Topic(name)
 	}
 	return entities
-}
-
-func ownValues(topic kafkaapi.EntityConfigs) risk.Values {
-	own := risk.Values{}
-	for _, config := range topic.Configs {
-		if topic.Entity.Own(config) {
-			own[config.Name] = config.Value
-		}
-	}
-	return own
 }
 
 // AllPartitions returns the topics of AllTopics with their replicas, by name. Each has its own error.

@@ -47,7 +47,7 @@ func decide(c *cluster, g goal, noted throttle.Rates) (*work, error) {
 	c.assumeCancellations(g.toEmpty)
 	options := optionsFor(c, g)
 	w, err := newWork(c, g, options, noted)
-	if err != nil || maps.Equal(options.Capacity, w.mostCapacity) || !w.onlyEvensOut() && !w.lacksProgress {
+	if err != nil || !w.guessesCapacity() || !w.onlyEvensOut() && !w.lacksProgress {
 		return w, err
 	}
 

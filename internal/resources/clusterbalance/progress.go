@@ -22,9 +22,11 @@ func (w *work) makesProgress() bool {
 	}
 
 	// With a guessed capacity, the next plan may have other shares than any that this one could try.
-	isGuessed := !maps.Equal(w.options.Capacity, w.mostCapacity)
-	return len(w.cramped) == 0 && !isGuessed && w.leadsToTheEnd()
+	return len(w.cramped) == 0 && !w.guessesCapacity() && w.leadsToTheEnd()
 }
+
+// guessesCapacity reports whether equal, empty directories may be one disk or several.
+func (w *work) guessesCapacity() bool { return !maps.Equal(w.options.Capacity, w.mostCapacity) }
 
 // onlyEvensOut reports whether there are copies, and none of them empties a broker or repairs racks.
 func (w *work) onlyEvensOut() bool {
@@ -128,7 +130,7 @@ func (w *work) reasonToDrop(dropped []placement.Shortfall) placement.Reason {
 		return placement.ByRoom
 	case hasReason(dropped, placement.ByBudget):
 		return placement.ByOversize
-	case !maps.Equal(w.options.Capacity, w.mostCapacity):
+	case w.guessesCapacity():
 		return placement.ByUnknownCapacity
 	}
 	return placement.ByLargePartitions
