@@ -89,12 +89,17 @@ func TestNewTopicOfAPlanUser(t *testing.T) {
 	h.Cluster.CreateTopic(t, existing, 1, 1, nil)
 	h.grantReading()
 	topic := values{"name": testbed.UniqueName(t)}
+	// Such a cluster gives replicas to brokers that are down, and does not list them.
+	countsHiddenBrokers := testbed.Has(testbed.Quorum) && !testbed.Has(testbed.FencedBrokers)
 
 	for _, hasStandIn := range []bool{false, true} {
-		tooFew := "3 broker"
+		tooFew, absent := "3 broker", "broker 7"
+		if !testbed.Has(testbed.FencedBrokers) {
+			absent = "replicas [7]"
+		}
 		if hasStandIn {
 			h.grant(mayValidate)
-			tooFew = testbed.ByMode(tooFew, "available brokers: 3")
+			tooFew, absent = testbed.ByMode(tooFew, "available brokers: 3"), testbed.ByMode("broker 7", absent)
 		}
 
 		for _, c := range []struct {
@@ -104,12 +109,18 @@ func TestNewTopicOfAPlanUser(t *testing.T) {
 			{topic.With("config", configs{"cleanup.polcy": "compact"}), `config["cleanup.polcy"]`, `Did you mean "cleanup.policy"?`},
 			{topic.With("config", configs{"retention.ms": "7d"}), `config["retention.ms"]`, "7d"},
 			{topic.With("replication_factor", 5), "replication_factor", tooFew},
-			{topic.With("assignment", assignmentOf(on(7))), "assignment", testbed.ByMode("broker 7", "replicas [7]")},
+			{topic.With("assignment", assignmentOf(on(7))), "assignment", absent},
 			{values{"name": existing}, "name", "already exists"},
 			{values{"name": strings.TrimSuffix(existing, ".a") + "_a"}, "name", "collides"},
 		} {
 			h.admin.Plan(h.Resource("kafka_topic"), c.config).Diagnostics.One(t)
-			got := h.Plan(h.Resource("kafka_topic"), c.config).Diagnostics.One(t)
+			said := h.Plan(h.Resource("kafka_topic"), c.config).Diagnostics
+			if c.path == "replication_factor" && !hasStandIn && countsHiddenBrokers {
+				said.Warning(t, "Kafka may reject").Expect(t, c.says)
+				continue
+			}
+
+			got := said.One(t)
 			if got.Expect(t, c.says, fmt.Sprint(c.config["name"])); !strings.HasPrefix(got.Path, c.path) || got.Contains(acctest.StandInTopic) {
 				t.Errorf("Want an error on %s about the real topic: %s", c.path, got)
 			}
@@ -236,6 +247,6 @@ func TestSubscriptionsOfAPlanUser(t *testing.T) {
 	if mistyped := subscription("intervall.ms"); testbed.Has(testbed.DescribedMetrics) {
 		mistyped.One(t).Expect(t, name, `Did you mean "interval.ms"?`)
 	} else {
-		mistyped.OneWarning(t).Expect(t, "could not check it either")
+		mistyped.OneWarning(t).Expect(t, "did not validate")
 	}
 }
