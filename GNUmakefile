@@ -35,14 +35,14 @@ export CHECKPOINT_DISABLE := 1
 export GOGC ?= 400
 
 # $(1) are the kinds of tests that must reach their minimum. make lint has the checks of go vet.
-# Tests wait for brokers, so two cores can run the tests of four packages.
+# Tests wait for brokers, so two cores can run the tests of four packages, or of five without the slow ones.
 gotest = $(call tool,gotestsum) --format-icons=text --format-hide-empty-pkg $(if $(short),--hide-summary=skipped) \
   --jsonfile $(BIN)/test-events.json.$$$$ --post-run-command '$(BIN)/testreport $(if $(1),$(minimum))' -- \
-  -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 60m -p 4 -parallel $(PARALLEL)
+  -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 60m -p $(if $(short),5,4) -parallel $(PARALLEL)
 
 # The longest packages start first, so that none of them waits alone at the end.
-longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic \
-  kafkaapi reassign/throttle provider testutil/testbed) $(addprefix ./test/,permissions faults tiered platforms docs)
+longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic) \
+  ./test/permissions $(addprefix ./internal/,kafkaapi reassign/throttle provider testutil/testbed) $(addprefix ./test/,faults tiered platforms docs)
 
 # CLI=tofu runs acceptance tests with OpenTofu, CLI=terraform with Terraform. Without it the first
 # that is installed is used.

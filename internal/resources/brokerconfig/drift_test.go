@@ -88,6 +88,7 @@ func TestThrottleRatesOfAnotherToolStay(t *testing.T) {
 		"leader.replication.throttled.rate": "1000000", "follower.replication.throttled.rate": "1000000", "replica.alter.log.dirs.io.max.bytes.per.second": "1000000",
 	}
 	for _, entity := range []acctest.Entity{acctest.Broker(1), acctest.ClusterDefault} {
+		h.Provider["plan_validation"] = "off" // its probe takes most of a second in each plan
 		h.ChangeConfigs(entity, rates)
 		none, some := declare(entity, nil), declare(entity, configs{"log.roll.jitter.ms": "7000"})
 		r := h.Resource(typeName)
@@ -99,7 +100,9 @@ func TestThrottleRatesOfAnotherToolStay(t *testing.T) {
 			"leader.replication.throttled.rate": "1000000", "follower.replication.throttled.rate": "1000000", "replica.alter.log.dirs.io.max.bytes.per.second": "1000000",
 		})
 		declared := declare(entity, configs{"leader.replication.throttled.rate": "2000000"})
+		delete(h.Provider, "plan_validation")
 		h.Apply(r, declared)
+		h.Provider["plan_validation"] = "off"
 		h.Empty(r, declared)
 		h.ChangeConfigs(entity, acctest.Change{"leader.replication.throttled.rate": "3000000"})
 		h.Plan(r, declared).Expect(t, acctest.Update, "config", declared["config"])
