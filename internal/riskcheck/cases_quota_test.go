@@ -44,7 +44,7 @@ func quotaValueCases() cases {
 
 	return cases{
 		harm: scenarios{
-			"a rate that brokers round to 0": {change: connections(kafkaapi.QuotaDefault, 1e-7), want: want{harm("lockout:quota/ip=<default>")}},
+			"a rate that brokers round to 0": {change: connections(kafkaapi.QuotaDefault, 1e-6), want: want{harm("lockout:quota/ip=<default>")}},
 			"an address inherits 0":          {given: given{zooKeeper, onlyOneAddress}, change: setQuotas(oneAddress, nil), want: want{note("will block", "ip=10.0.0.1")}},
 			"0 for an unknown address":       {given: given{zooKeeper}, change: blockUnknown, want: want{note("not known until the apply")}},
 			"a default of 0 from before KRaft": {

@@ -30,6 +30,9 @@ var brokerCases = []testCase{
 	{name: "default for topics on Kafka up to 2.4", run: brokerForgets},
 	{name: "import", run: brokerImport},
 	{name: "spelling", run: brokerSpelling},
+}
+
+var absentBrokerCases = []testCase{
 	{name: "broker that is down", run: brokerDown},
 	{name: "broker that is gone", run: brokerGone, needs: registered, instead: brokerGoneIsDown},
 }

@@ -49,8 +49,8 @@ type platform struct {
 // validates reports whether the brokers check configs and honour validate_only in all requests.
 func (p platform) validates() bool { return p.badValue != "" }
 
-// hasWholeSuite reports whether the weekly workflow runs make test on the platform.
-func (p platform) hasWholeSuite() bool {
+// runsMakeTest reports whether the weekly workflow runs make test on the platform.
+func (p platform) runsMakeTest() bool {
 	return p.name == "3.9.2, ZooKeeper" || p.name == "3.7.2, KRaft"
 }
 
@@ -92,6 +92,7 @@ var suites = []struct {
 	{name: "replica moves", cases: moveCases, needsValidation: true, repeatsMakeTest: true},
 	{name: "unhealthy replicas", cases: unhealthyCases, needsValidation: true},
 	{name: "kafka_broker_config", cases: brokerCases, needsValidation: true, repeatsMakeTest: true},
+	{name: "absent brokers", cases: absentBrokerCases, needsValidation: true},
 }
 
 // all reports whether all cases should run.
@@ -127,7 +128,7 @@ func runPlatform(t *testing.T, p platform, results *table) {
 	cluster := testbed.Own(t, p.options)
 	checkOffered(t, cluster, p)
 	for _, suite := range suites {
-		if suite.needsValidation && !p.validates() || suite.repeatsMakeTest && p.hasWholeSuite() {
+		if suite.needsValidation && !p.validates() || suite.repeatsMakeTest && p.runsMakeTest() {
 			continue
 		}
 		for _, c := range suite.cases {

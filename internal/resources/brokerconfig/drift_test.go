@@ -94,13 +94,13 @@ func TestThrottleRatesOfAnotherToolStay(t *testing.T) {
 		r := h.Resource(typeName)
 		h.Apply(r, none).None(t)
 		h.Empty(r, none)
+		delete(h.Provider, "plan_validation")
 		h.Apply(r, some).None(t)
 		h.Destroy(r).None(t)
 		h.ExpectConfigs(entity, configs{
 			"leader.replication.throttled.rate": "1000000", "follower.replication.throttled.rate": "1000000", "replica.alter.log.dirs.io.max.bytes.per.second": "1000000",
 		})
 		declared := declare(entity, configs{"leader.replication.throttled.rate": "2000000"})
-		delete(h.Provider, "plan_validation")
 		h.Apply(r, declared)
 		h.Provider["plan_validation"] = "off"
 		h.Empty(r, declared)

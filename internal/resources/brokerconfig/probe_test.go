@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -81,15 +80,16 @@ func TestPlatformThatRejectsUnknownKeysGetsOneWarning(t *testing.T) {
 }
 
 // carryOut answers a validation as a platform that ignores validate_only does: the broker stores
-// the change.
-func carryOut(t *testing.T, broker *kgo.Broker, body *kmsg.IncrementalAlterConfigsRequest) testbed.Verdict {
+// the change. It answers when the brokers show it, which on a busy machine takes longer than the provider watches.
+func (h harness) carryOut(t *testing.T, broker int, body *kmsg.IncrementalAlterConfigsRequest) testbed.Verdict {
 	stored := *body
 	stored.ValidateOnly = false
-	response, err := broker.Request(context.WithoutCancel(t.Context()), &stored)
+	response, err := h.Client.Broker(broker).Request(context.WithoutCancel(t.Context()), &stored)
 	if err != nil {
 		t.Errorf("Carry a validation out: %v", err)
 		return testbed.CloseConnection()
 	}
+	h.Cluster.WaitConfigsApplied(t)
 	return testbed.Answer(response)
 }
 
@@ -102,7 +102,7 @@ func TestProbeWarningHidesSecrets(t *testing.T) {
 		if !body.ValidateOnly {
 			return refuse(body, kerr.PolicyViolation, "cannot delete beside "+secret)
 		}
-		return carryOut(t, h.Client.Broker(q.Broker), body)
+		return h.carryOut(t, q.Broker, body)
 	})
 	got := h.Plan(h.Resource(typeName), values{"broker_id": 1, "sensitive_config": configs{"listener.name.x.ssl.key.password": secret}}).Diagnostics.WithoutUnused().OneWarning(t)
 	got.Expect(t, "POLICY_VIOLATION: cannot delete beside (sensitive value). Delete it by hand.")
@@ -116,7 +116,7 @@ func TestPlatformThatIgnoresValidateOnlyStoresOnlyTheProbe(t *testing.T) {
 			if !body.ValidateOnly {
 				return testbed.Forward()
 			}
-			return carryOut(t, h.Client.Broker(q.Broker), body)
+			return h.carryOut(t, q.Broker, body)
 		})
 		w := h.Walk()
 		p := w.Plan(h.Resource(typeName), declare(entity, configs{"log.segment.delete.delay.ms": "86400000"}))
@@ -128,9 +128,7 @@ func TestPlatformThatIgnoresValidateOnlyStoresOnlyTheProbe(t *testing.T) {
 		key := probes[0].Body.(*kmsg.IncrementalAlterConfigsRequest).Resources[0].Configs[0].Name
 		got.Expect(t, "ignores validate_only for brokers and has stored the probe "+key+" of "+entity.String(), "deleted again at once")
 		h.ExpectWrite(entity, acctest.Change{key: nil})
-		h.WaitFor("the probe to go", func(ctx context.Context) error {
-			return h.AlterConfigs(ctx, 1, entity, acctest.Change{"log.flush.interval.ms": nil})
-		})
+		h.Cluster.WaitConfigsApplied(t)
 		w.Plan(h.Resource(typeName), declare(acctest.Broker(2), configs{"log.segment.delete.delay.ms": "86400000"})).Diagnostics.None(t)
 		if probes, others := h.validations(); len(probes)+len(others) != 1 {
 			t.Fatalf("More validations:\n%s", h.Requests)
@@ -178,10 +176,7 @@ func TestWarningNamesAProbeThatCannotBeDeleted(t *testing.T) {
 		if !body.ValidateOnly {
 			return refuse(body, kerr.PolicyViolation, "No.")
 		}
-		if err := h.AlterConfigs(context.WithoutCancel(t.Context()), q.Broker, acctest.Broker(1), acctest.Change{body.Resources[0].Configs[0].Name: "probe"}); err != nil {
-			t.Error(err)
-		}
-		return testbed.Forward()
+		return h.carryOut(t, q.Broker, body)
 	})
 	got := h.Plan(h.Resource(typeName), ofBroker(1, configs{"log.segment.delete.delay.ms": "86400000"})).Diagnostics.OneWarning(t)
 	got.Expect(t, "has stored the probe", "could not be deleted again: POLICY_VIOLATION: No.", "Delete it by hand")

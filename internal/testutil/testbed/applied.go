@@ -21,10 +21,11 @@ import (
 // made-up config there for a moment, which tests on the shared cluster must not do.
 func (c *Cluster) WaitConfigsApplied(t testing.TB) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout) // it also runs in clean-ups
-	defer cancel()
 	c.marking.Lock()
 	defer c.marking.Unlock()
+
+	ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout) // it also runs in clean-ups
+	defer cancel()
 	for _, op := range []kadm.IncrementalOp{kadm.SetConfig, kadm.DeleteConfig} {
 		answers, err := c.Admin(t).AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Op: op, Name: markerConfig, Value: new("1")}})
 		if err != nil || answers[0].Err != nil {
