@@ -197,13 +197,10 @@ func readLists(ctx context.Context, kafka Kafka, topics []string, at *int32) map
 	}
 	all := make(map[string]foundLists, len(topics))
 	for _, described := range kafka.DescribeConfigs(ctx, entities, kafkaapi.DescribeConfigsOptions{Keys: listKeys[:], At: at}) {
-		own, known := map[string]string{}, 0
+		own, known := described.OwnValues(), 0
 		for _, c := range described.Configs {
 			if slices.Contains(listKeys[:], c.Name) {
 				known++
-			}
-			if described.Entity.Own(c) {
-				own[c.Name] = c.Value
 			}
 		}
 		found := foundLists{err: described.Err}

@@ -215,12 +215,7 @@ func (c *cluster) findUnknownLoads() {
 }
 
 func (t *topic) setConfigs(described kafkaapi.EntityConfigs) {
-	own := map[string]string{}
-	for _, config := range described.Configs {
-		if described.Entity.Own(config) {
-			own[config.Name] = config.Value
-		}
-	}
+	own := described.OwnValues()
 	t.ownConfigs = own
 	t.hasLeftThrottle = throttle.LeftOn(own, func(p int32) bool { _, isMoving := t.Moving[p]; return isMoving })
 
