@@ -169,16 +169,7 @@ func (c *Cluster) start(ctx context.Context) error {
 	if c.nodes, err = makeNodes(ctx, c.options, c.id, c.dir, c.run.policyJar, ports); err != nil {
 		return err
 	}
-	group, groupCtx := errgroup.WithContext(ctx)
-	for _, n := range c.nodes {
-		group.Go(func() error {
-			if err := n.prepare(groupCtx, c.run); err != nil {
-				return err
-			}
-			return n.start(c.run)
-		})
-	}
-	if err := group.Wait(); err != nil {
+	if err := c.startNodes(ctx); err != nil {
 		return err
 	}
 	if err := waitReady(ctx, c.nodes, c.brokerIDs()); err != nil {
@@ -192,6 +183,43 @@ func (c *Cluster) start(ctx context.Context) error {
 	}
 	c.id, err = reportedID(ctx, c.Brokers()[0].Address)
 	return err
+}
+
+// startNodes starts all servers. With ZooKeeper, the first broker becomes the controller. That is always broker 1, so
+// that a test which cuts off a broker has the same result in each run.
+func (c *Cluster) startNodes(ctx context.Context) error {
+	if c.options.Mode != ZooKeeper {
+		return c.startTogether(ctx, c.nodes)
+	}
+
+	var first, rest []*node
+	for _, n := range c.nodes {
+		if n.isBroker && n.id != 1 {
+			rest = append(rest, n)
+		} else {
+			first = append(first, n)
+		}
+	}
+	if err := c.startTogether(ctx, first); err != nil {
+		return err
+	}
+	if err := waitReady(ctx, first, []int{1}); err != nil {
+		return err
+	}
+	return c.startTogether(ctx, rest)
+}
+
+func (c *Cluster) startTogether(ctx context.Context, nodes []*node) error {
+	group, groupCtx := errgroup.WithContext(ctx)
+	for _, n := range nodes {
+		group.Go(func() error {
+			if err := n.prepare(groupCtx, c.run); err != nil {
+				return err
+			}
+			return n.start(c.run)
+		})
+	}
+	return group.Wait()
 }
 
 // openPorts chooses the ports of the nodes. In Docker, it starts the pod that publishes them.
