@@ -268,6 +268,7 @@ func inFlight(m throttle.Move) throttle.Move {
 // reassign submits reassignments like another tool. A nil list cancels.
 func (b bench) reassign(moves ...throttle.Move) {
 	b.t.Helper()
+	b.cluster.WaitThrottlesApplied(b.t)
 	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	request.TimeoutMillis = 30_000
 	for _, m := range moves {

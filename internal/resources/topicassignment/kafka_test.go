@@ -84,9 +84,7 @@ func (b bench) fillPartition(topic string, p int32) {
 // release.
 func (b bench) hold(topic string) {
 	b.throttled(topic, kadm.SetConfig)
-	if !testbed.Has(testbed.Quorum) { // with KRaft, a later reassignment cannot overtake the lists
-		b.cluster.WaitConfigsApplied(b.t)
-	}
+	b.cluster.WaitThrottlesApplied(b.t)
 }
 
 func (b bench) release(topic string) { b.throttled(topic, kadm.DeleteConfig) }

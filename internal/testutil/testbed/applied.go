@@ -53,3 +53,12 @@ func checkMarker(ctx context.Context, broker *kgo.Broker, want bool) error {
 	}
 	return nil
 }
+
+// WaitThrottlesApplied waits until a reassignment cannot overtake the throttles that were written so far. With KRaft,
+// it never can, because brokers get both from one log.
+func (c *Cluster) WaitThrottlesApplied(t testing.TB) {
+	t.Helper()
+	if c.options.Mode == ZooKeeper {
+		c.WaitConfigsApplied(t)
+	}
+}
