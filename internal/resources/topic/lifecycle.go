@@ -144,8 +144,10 @@ func (r *Resource) planCreate(
 			const reason = "The resource is tainted. To keep the topic, run terraform untaint with its address."
 			diags.Append(r.reportDeletion(ctx, tainted, reason)...)
 			diags.Append(r.reportReplacement(ctx, t.Name)...)
+			diags.Append(r.warnOfLateDeletion(ctx, t.Name)...)
 		}
 	}
+	diags.Append(shared.WritePrivate(ctx, remember, needsNameKey, compared(replaced.Name) == compared(t.Name))...)
 
 	if r.run.Kafka != nil && !r.run.Command.IsApplying() && !runstate.IsInvalid(diags) {
 		diags.Append(r.validate(ctx, t, replaced)...)

@@ -8,6 +8,7 @@
 //	validate.go           lets brokers validate a new topic, and factor.go a new replication factor
 //	protection.go         deletion_protection, and tainted.go for a tainted resource
 //	replacement.go        what other resources have declared for a replaced topic
+//	latedeletion.go       keeps a replacement from deleting a topic whose name would stay taken
 //	move.go               moved blocks from kafka_topic_config and kafka_topic_assignment
 //	datasource_topic.go   the data source kafka_topic
 //	datasource_topics.go  the data source kafka_topics
@@ -126,6 +127,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		resp.RequiresReplace.Append(path.Root(attrPartitions))
 		if !runstate.IsInvalid(resp.Diagnostics) {
 			resp.Diagnostics.Append(r.reportReplacement(ctx, state.Name.ValueString())...)
+			resp.Diagnostics.Append(r.warnOfLateDeletion(ctx, state.Name.ValueString())...)
 		}
 	default:
 		change.State, change.Private = &state.replicaFields, private
@@ -247,6 +249,10 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	resp.Diagnostics.Append(diags...)
 	ctx, cancel := shared.WithTimeout(ctx, state.Timeouts.Delete, shared.DefaultTimeout, &resp.Diagnostics)
 	defer cancel()
+	if !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(r.awaitReplaceable(ctx, state.Name.ValueString(), req.Private)...)
+	}
+	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, needsNameKey, false)...) // after an error, the state keeps it
 	if !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(r.deleteTopic(ctx, state.former(), state.TopicID.ValueString())...)
 	}
