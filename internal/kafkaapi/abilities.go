@@ -42,6 +42,10 @@ type Abilities struct {
 	validatesTopics, validatesConfigs, validatesBrokers bool
 }
 
+// NeedsLiveBrokers reports whether the cluster adds partitions, and assigns those of a new topic, only on running
+// brokers, as Apache Kafka does with ZooKeeper.
+func (a Abilities) NeedsLiveBrokers() bool { return a.RejectsLikeKafka && !a.AssignsToFenced }
+
 // Abilities returns the abilities of the cluster. Call it after a request has succeeded.
 func (c *Client) Abilities() Abilities {
 	offers := func(key int16) bool { return c.transport.Offers(key, 0) }

@@ -28,6 +28,17 @@ func downWarning(topic, finding string) diag.Diagnostic {
 			"placement.brokers.")
 }
 
+// needsDownBrokers is downWarning for replicas that Kafka with ZooKeeper does not create at all.
+func (p *operation) needsDownBrokers(finding string) diag.Diagnostic {
+	if !p.kafka.Abilities().NeedsLiveBrokers() {
+		return downWarning(p.Topic, finding)
+	}
+	return diag.NewWarningDiagnostic(fmt.Sprintf("New replicas of topic %q need running brokers", p.Topic),
+		finding+" With ZooKeeper, unlike KRaft, Kafka rejects that. "+startOrAvoid)
+}
+
+const startOrAvoid = "Start the broker before you apply. If it is gone for good, declare replicas that do not need it."
+
 // WarnOfAwayBrokers returns the warning that takes the place of a rejected validation if the apply waits for its cause,
 // and otherwise nil. A plan still fails for brokers that are down, because nothing says that they come back.
 func (p *Part) WarnOfAwayBrokers(topic string, err error) diag.Diagnostics {
@@ -78,7 +89,7 @@ func (p *operation) warnOfNewTopic(ctx context.Context) {
 	case registered:
 		p.diags.Append(downWarning(p.Topic, fmt.Sprintf("Brokers %s are down, and Kafka may give them replicas.", display.IDs(fenced(brokers)))))
 	case p.declared.replicationFactor > len(brokers) && p.kafka.Abilities().AcceptsReplicaLists:
-		p.diags.Append(downWarning(p.Topic, fmt.Sprintf("The live brokers %s are too few for %d replicas, so Kafka needs brokers that are down.",
+		p.diags.Append(p.needsDownBrokers(fmt.Sprintf("The live brokers %s are too few for %d replicas, so Kafka needs brokers that are down.",
 			display.IDs(idsOf(brokers)), p.declared.replicationFactor)))
 	}
 }
@@ -118,7 +129,7 @@ func (p *Part) aroundDownBrokers(ctx context.Context, counts kafkaapi.NewTopic, 
 // are left for producers.
 func (p *operation) warnOfNewPartitions(ctx context.Context, c comparison) {
 	if change, down := p.downReplicas(c); len(down) > 0 {
-		p.diags.Append(downWarning(p.Topic, areDown(down)))
+		p.diags.Append(p.needsDownBrokers(areDown(down)))
 		p.diags.Append(p.run.CheckRisks(ctx, change)...)
 	}
 }

@@ -45,6 +45,8 @@ func remedy(err error) string {
 		return "If the cluster assigns replicas itself, change only partitions, and declare neither assignment nor placement."
 	case errors.Is(err, kafkaapi.ErrInvalidReplicas) && strings.Contains(err.Error(), "are cordoned"):
 		return "Choose another broker, or remove cordoned.log.dirs from this one."
+	case errors.Is(err, kafkaapi.ErrInvalidReplicas) && strings.Contains(err.Error(), "Unknown broker(s)"):
+		return "With ZooKeeper, unlike KRaft, Kafka adds partitions only on running brokers. " + startOrAvoid
 	case errors.Is(err, kafkaapi.ErrInvalidReplicas), errors.Is(err, kafkaapi.ErrUnknownTopic), errors.Is(err, reassign.ErrMoved):
 		return "Another apply or tool may have changed the topic at the same time. Plan again."
 	case errors.Is(err, kafkaapi.ErrReassignmentInProgress):

@@ -69,8 +69,10 @@ func (r *Resource) checkBrokers(ctx context.Context, name string, t kafkaapi.New
 	summary := fmt.Sprintf("Kafka would reject the planned topic %q", name)
 	switch {
 	case problem == "":
-	case complete || !abilities.AssignsToFenced && len(t.Assignment) == 0:
+	case complete:
 		diags.AddAttributeError(at, summary, problem+" Correct the configuration; nothing was written.")
+	case abilities.NeedsLiveBrokers() && len(t.Assignment) == 0:
+		diags.AddAttributeError(at, summary, problem+" "+brokerMayBeDown)
 	default:
 		// Before Kafka 4.0, brokers do not list those that are down. KRaft counts them, and ZooKeeper accepts any ID.
 		diags.AddAttributeWarning(at, fmt.Sprintf("Kafka may reject the planned topic %q", name),

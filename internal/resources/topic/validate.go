@@ -196,12 +196,15 @@ func (r *Resource) remedy(ctx context.Context, err error) string {
 	_, tooFew := errors.AsType[*placement.TooFewBrokersError](err)
 	if tooFew || isOfKafka && rejected.CodeName == "INVALID_REPLICATION_FACTOR" {
 		if _, complete, _ := r.run.Kafka.CachedBrokers(ctx); !complete {
-			return "The cluster does not list brokers that are down. If one is down or restarting, run it again when it is back. " +
-				"If none is, declare fewer replicas; nothing was written."
+			return brokerMayBeDown
 		}
 	}
 	return "Correct the configuration; nothing was written."
 }
+
+// brokerMayBeDown is the remedy for too few brokers before Kafka 4.0.
+const brokerMayBeDown = "The cluster does not list brokers that are down. If one is down or restarting, run it again when it is back. " +
+	"If none is, declare fewer replicas; nothing was written."
 
 const addMovedBlock = "add a moved block: then nothing changes on the cluster."
 
