@@ -46,6 +46,9 @@ type Client struct {
 	reassignments *batching.Batcher[struct{}, reassignmentsResult]
 	logDirs       *batching.Batcher[logDirsRequest, BrokerLogDirs]
 
+	// userWrites is the lock of lockUsers.
+	userWrites sync.Mutex
+
 	hasManyACLs atomic.Bool
 	moves       moveHistory
 	recentDirs  recentLogDirs

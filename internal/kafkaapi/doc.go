@@ -8,7 +8,8 @@
 // Cached are for a refresh, and may return an earlier response.
 //
 //	configs          entity.go has the objects with configs; describeconfigs.go, alterconfigs.go, configresources.go
-//	topics           topics.go, topicname.go, createtopics.go, awaybrokers.go, deletetopics.go, reassignments.go, topicstate.go
+//	topics           topics.go, topicname.go, createtopics.go, awaybrokers.go, deletetopics.go, latedeletion.go,
+//	                 reassignments.go, topicstate.go
 //	replicas         health.go: which are healthy, and which a reassignment waits for; logdirs.go: their disks
 //	read-only plans  standin.go: validates topics under another name
 //	records          offsets.go; writes.go: the latest timestamps; producers.go: transaction markers
@@ -16,7 +17,7 @@
 //	ListOffsets      lookups.go sends it to the leaders; tiered.go: without overloading tiered storage
 //	groups           groups.go, sharegroups.go, streamsgroups.go; members.go: what the members of groups read
 //	transactions     transactions.go: the transactional IDs in use
-//	access           acls.go, aclprincipals.go, scram.go, quotas.go; confirm.go checks their writes
+//	access           acls.go, aclprincipals.go, scram.go, quotas.go; confirm.go checks their writes, and users.go orders them
 //	the cluster      brokers.go, cordons.go; abilities.go: which changes it validates and accepts
 //	controllers      controllers.go: which nodes they are, and errors about them
 //	an old broker    unregister.go; views.go: whether all brokers agree, and whether they hide topics

@@ -166,10 +166,15 @@ type quotaChange struct {
 // alterQuotas sends a batch. A repeated change has no effect, so one whose response was lost is sent
 // again.
 func (c *Client) alterQuotas(ctx context.Context, changes []quotaChange) []error {
-	errs := writer[quotaChange, *sarama.AlterClientQuotasResponse]{client: c, request: c.quotasRequest, errorOf: quotaError}.run(ctx, changes)
+	w := writer[quotaChange, *sarama.AlterClientQuotasResponse]{client: c, request: c.quotasRequest, errorOf: quotaError}
 	if changes[0].validateOnly {
-		return errs
+		return w.run(ctx, changes)
 	}
+
+	unlock := c.lockUsers()
+	errs := w.run(ctx, changes)
+	unlock()
+
 	repeats := func(change quotaChange) bool { return change.Repeats }
 	(&confirmation[quotaChange]{client: c, read: c.readChangedQuotas, repeats: repeats}).run(ctx, changes, errs)
 	c.quotas.forget()

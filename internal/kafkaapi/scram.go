@@ -117,6 +117,8 @@ func (c *Client) rewriteScram(ctx context.Context, writes []scramWrite) []error 
 }
 
 func (c *Client) sendScram(ctx context.Context, writes []scramWrite) []error {
+	defer c.lockUsers()()
+
 	return writer[scramWrite, *sarama.AlterUserScramCredentialsResponse]{
 		client: c, request: alterScramRequest, errorOf: alterScramError,
 	}.run(ctx, writes)

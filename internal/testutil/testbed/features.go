@@ -26,6 +26,7 @@ var (
 	AtomicConfigs      = Feature{"atomic changes of single configs", 3, 0, KRaft}
 	PromptDeletion     = Feature{"topic names that are free at once after a deletion", 3, 0, KRaft}
 	ZeroQuotas         = Feature{"quotas of 0", 2, 6, ZooKeeper}
+	UserNodes          = Feature{"one ZooKeeper node for a user's quotas and credentials", 2, 7, ZooKeeper}
 	ClientMetrics      = Feature{"client metrics subscriptions", 3, 7, KRaft}
 	TieredDisablement  = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
 	UncleanByQuorum    = Feature{"unclean elections by a controller quorum", 3, 9, KRaft}
