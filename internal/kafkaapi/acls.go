@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -131,6 +132,11 @@ func (c *Client) CreateACL(ctx context.Context, acl ACL) error {
 	// The version only explains a failure, because a proxy may hide the request that shows it.
 	if later, isLater := errors.AsType[LaterACLError](c.CheckACLNames(ctx, acl)); isLater {
 		return later
+	}
+	if rejected, ok := errors.AsType[*Error](err); ok && rejected.Permission == "" {
+		if path := c.CheckACLPath(ctx, acl); errors.Is(path, ErrACLPath) {
+			return fmt.Errorf("%w (%s)", path, rejected.CodeName)
+		}
 	}
 	return err
 }

@@ -4,7 +4,9 @@ package kafkaapi
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 )
 
 // laterACLNames has the operations and resource types that older brokers reject without a reason, together with all
@@ -44,4 +46,18 @@ func (c *Client) CheckACLNames(ctx context.Context, acl ACL) error {
 		}
 	}
 	return nil
+}
+
+// ErrACLPath means that the resource name of an ACL is not valid as the name of a node in ZooKeeper.
+var ErrACLPath = errors.New(`with ZooKeeper, Kafka's authorizer rejects a resource name that contains "/" or is "." or ".."`)
+
+// CheckACLPath returns ErrACLPath if the cluster probably cannot store an ACL. Another authorizer than Kafka's may.
+func (c *Client) CheckACLPath(ctx context.Context, acl ACL) error {
+	if name := acl.ResourceName; !strings.Contains(name, "/") && name != "." && name != ".." {
+		return nil
+	}
+	if _, err := c.Cluster(ctx); err != nil || !c.hasZooKeeper() {
+		return err
+	}
+	return fmt.Errorf("the name is %q, and %w", acl.ResourceName, ErrACLPath)
 }

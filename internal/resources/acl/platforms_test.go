@@ -75,3 +75,23 @@ func TestOperationOfANewerKafka(t *testing.T) {
 	h.Provider["plan_validation"] = "off"
 	h.ApplyPlan(h.Plan(h.Resource(kafkaACL), config)).One(t).Expect(t, "TwoPhaseCommit needs Kafka 4.1", "Upgrade")
 }
+
+func TestNameThatZooKeeperCannotStore(t *testing.T) {
+	h := acctest.NewHarness(t, testbed.Shared(t))
+	for _, name := range []string{"team/app", ".", ".."} {
+		r := h.Resource(kafkaACL)
+		p := h.Plan(r, allow(t, values{"resource_type": "Group", "resource_name": name}))
+		if testbed.Has(testbed.Quorum) {
+			p.Diagnostics.None(t)
+			h.ApplyPlan(p).None(t)
+			h.Destroy(r)
+			continue
+		}
+
+		p.Diagnostics.OneWarning(t).Expect(t, name, "KRaft")
+		said := h.ApplyPlan(p).One(t)
+		if said.Expect(t, name, "KRaft"); said.Contains("again") {
+			t.Errorf("No second apply can succeed: %s", said)
+		}
+	}
+}

@@ -24,6 +24,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -185,6 +187,10 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	if plan.acl() != state.acl() && r.Run.Kafka != nil && !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(r.Validate(plan, func() error { return r.Run.Kafka.CheckACLNames(ctx, plan.acl()) })...)
+		if err := r.Run.Kafka.CheckACLPath(ctx, plan.acl()); errors.Is(err, kafkaapi.ErrACLPath) {
+			resp.Diagnostics.AddAttributeWarning(path.Root("resource_name"), "Kafka may reject the name in an ACL",
+				display.Capitalize(diagnostics.Explain(err, otherName)))
+		}
 	}
 	host := plan.Host.ValueString()
 	if !plan.Host.Equal(state.Host) && strings.Contains(host, "/") && r.Run.Kafka != nil && r.Run.Kafka.IgnoresACLRanges(ctx) {
@@ -264,6 +270,9 @@ func (kind) Remove(ctx context.Context, run *runstate.Run, state model) error {
 	return run.Kafka.DeleteACL(ctx, state.acl())
 }
 
+// otherName is the remedy for kafkaapi.ErrACLPath.
+const otherName = "Such a name needs KRaft. Use another name until the cluster has that."
+
 func remedy(_ model, err error) (at path.Path, remedy string) {
 	if errors.Is(err, shared.ErrMissing) {
 		remedy = "All seven parts of the import id must be equal to those of the ACL, in the spelling of this provider, such as Read and not READ. " +
@@ -271,6 +280,9 @@ func remedy(_ model, err error) (at path.Path, remedy string) {
 	}
 	if _, isLater := errors.AsType[kafkaapi.LaterACLError](err); isLater {
 		remedy = "Upgrade Kafka, or remove this ACL from the configuration."
+	}
+	if errors.Is(err, kafkaapi.ErrACLPath) {
+		remedy = otherName
 	}
 	return path.Empty(), remedy
 }
