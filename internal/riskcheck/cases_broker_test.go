@@ -32,6 +32,10 @@ func defaultLossCases() cases {
 				change: setDefault(oneDay), want: want{harm("data_loss:bills"), harm("data_loss:orders")},
 			},
 			"a broker with a replica": {given: orders, change: setBroker(2, oneDay), want: want{harm("data_loss:orders", "(broker 2)")}},
+			"unclean elections that the controller ignores": {
+				given:  given{topic("orders", "", records(1, 0).on(3)), down(3), func(c *fakeCluster) { c.configDialect.IgnoresUnclean = true }},
+				change: setDefault("unclean.leader.election.enable=true"), want: want{harm("unread_data_loss:orders", "before Kafka 3.9")},
+			},
 			"a reset uncovers the file": {
 				given: orders.and(defaultHas("log.retention.ms=-1"), filesHave(oneDay)), change: setDefault("log.retention.ms"), want: want{harm("data_loss:orders")},
 			},
