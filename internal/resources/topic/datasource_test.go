@@ -70,7 +70,7 @@ func numbers(ids []int32) []any {
 
 func TestTopicsAreAsAnotherClientDescribesThem(t *testing.T) {
 	h := acctest.NewHarness(t, testbed.Shared(t))
-	names := h.Cluster.UniqueTopics(t, 300)
+	names := h.Cluster.UniqueTopics(t, testbed.ManyTopics())
 	prefix, _ := strings.CutSuffix(names[0], "-0")
 	large, placed := prefix+"-large", prefix+"-placed"
 	h.Cluster.CreateTopic(t, large, 2, 3, map[string]string{"retention.ms": "3600000", "flush.ms": "1000"})
@@ -81,7 +81,7 @@ func TestTopicsAreAsAnotherClientDescribesThem(t *testing.T) {
 
 	got := h.Read("kafka_topics", values{"name_regex": "^" + prefix + "-"})
 	want := described(t, kadm.NewClient(h.Client), names)
-	if !reflect.DeepEqual(got["names"], anys(names)) || got["id"] != "302" {
+	if !reflect.DeepEqual(got["names"], anys(names)) || got["id"] != strconv.Itoa(len(names)) {
 		t.Errorf("The names are %v, want %v", got["names"], names)
 	}
 	for _, name := range names {

@@ -33,7 +33,9 @@ func init() {
 	}
 	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Getenv(atBrokersVariable), ",")...))
 	if err == nil {
-		_, err = kadm.NewClient(client).CreateTopic(context.Background(), 1, 1, nil, name)
+		admin := kadm.NewClient(client)
+		admin.SetTimeoutMillis(testbed.ControllerTimeoutMillis)
+		_, err = admin.CreateTopic(context.Background(), 1, 1, nil, name)
 		client.Close()
 	}
 	if err != nil {

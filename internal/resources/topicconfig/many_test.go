@@ -19,7 +19,8 @@ import (
 // still written in few requests.
 func TestMissingTopicDoesNotAffectTheOthers(t *testing.T) {
 	t.Parallel()
-	const many, goneBeforePlan, goneBeforeApply = 300, 123, 217
+	const goneBeforePlan, goneBeforeApply = 23, 87
+	many := testbed.ManyTopics()
 	cluster := testbed.Shared(t)
 	topics := cluster.UniqueTopics(t, many)
 	rec := testbed.Record(t, cluster)

@@ -37,7 +37,7 @@ func (c *Cluster) Client(t testing.TB, options ...kgo.Opt) *kgo.Client {
 func (c *Cluster) Admin(t testing.TB) *kadm.Client {
 	t.Helper()
 	admin := kadm.NewClient(c.Client(t))
-	admin.SetTimeoutMillis(int32(visibleTimeout.Milliseconds()))
+	admin.SetTimeoutMillis(ControllerTimeoutMillis)
 	return admin
 }
 

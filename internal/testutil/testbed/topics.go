@@ -20,6 +20,10 @@ import (
 // queue behind the hundreds of topics of another test.
 const visibleTimeout = 2 * time.Minute
 
+// ControllerTimeoutMillis is the timeout in a request that creates or deletes topics. It is below visibleTimeout,
+// because with ZooKeeper a broker can miss that its work is done, and then reports the success only at this timeout.
+const ControllerTimeoutMillis = int32(visibleTimeout * 3 / 4 / time.Millisecond)
+
 var notInTopicName = regexp.MustCompile(`[^a-zA-Z0-9._-]+`)
 
 // UniqueName returns a new topic name that contains the name of the test.
@@ -36,6 +40,10 @@ func (c *Cluster) UniqueTopic(t testing.TB, partitions int32, replicationFactor 
 	c.CreateTopic(t, name, partitions, replicationFactor, nil)
 	return name
 }
+
+// ManyTopics returns a number of topics that one request does not hold: with KRaft a read, and with ZooKeeper only
+// a write. Its controller handles one event after the other, and 300 topics kept other tests waiting for a minute.
+func ManyTopics() int { return ByMode(300, 110) }
 
 // UniqueTopics creates many topics with one partition and one replica in one request, see
 // [Cluster.UniqueTopic].
