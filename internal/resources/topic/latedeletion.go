@@ -18,6 +18,11 @@ import (
 // Terraform tells a destroy in no other way that a create follows.
 const needsNameKey = "needs_name"
 
+// mayNeedName reports whether a new topic may collide with the one that it replaces. An unknown name is empty.
+func mayNeedName(replaced, name string) bool {
+	return replaced != "" && (name == "" || compared(name) == compared(replaced))
+}
+
 // warnOfLateDeletion warns if the replacement of a topic could not begin now. Other errors are left to the checks of
 // the deletion, which read the same topic.
 func (r *Resource) warnOfLateDeletion(ctx context.Context, name string) (diags diag.Diagnostics) {

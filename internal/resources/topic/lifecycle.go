@@ -120,6 +120,7 @@ func (r *Resource) planCreate(
 	if replaced.Name != "" && replaced.Name == t.Name {
 		diags.Append(postpone(ctx, remember, r.reportReplacement(ctx, t.Name))...)
 	}
+	diags.Append(shared.WritePrivate(ctx, remember, needsNameKey, mayNeedName(replaced.Name, t.Name))...)
 
 	replicas.Creates = true
 	planned, more := r.replicas.Plan(ctx, replicas)
@@ -145,9 +146,9 @@ func (r *Resource) planCreate(
 			diags.Append(r.reportDeletion(ctx, tainted, reason)...)
 			diags.Append(r.reportReplacement(ctx, t.Name)...)
 			diags.Append(r.warnOfLateDeletion(ctx, t.Name)...)
+			diags.Append(shared.WritePrivate(ctx, remember, needsNameKey, true)...)
 		}
 	}
-	diags.Append(shared.WritePrivate(ctx, remember, needsNameKey, compared(replaced.Name) == compared(t.Name))...)
 
 	if r.run.Kafka != nil && !r.run.Command.IsApplying() && !runstate.IsInvalid(diags) {
 		diags.Append(r.validate(ctx, t, replaced)...)

@@ -121,6 +121,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	case !plan.Name.Equal(state.Name):
 		resp.Diagnostics.Append(r.planRename(ctx, state.former(), plan.Name)...)
 		resp.Diagnostics.Append(r.risksOfSuccessor(ctx, config.topic(), resp.Diagnostics)...)
+		if mayNeedName(state.Name.ValueString(), plan.Name.ValueString()) {
+			resp.Diagnostics.Append(r.warnOfLateDeletion(ctx, state.Name.ValueString())...)
+		}
 	case wants > 0 && wants < has:
 		resp.Diagnostics.Append(r.planFewerPartitions(ctx, state.former(), has, wants, private.GrewFrom)...)
 		resp.Diagnostics.Append(r.risksOfSuccessor(ctx, config.topic(), resp.Diagnostics)...)

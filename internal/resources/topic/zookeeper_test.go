@@ -29,13 +29,29 @@ func TestZooKeeperWithABrokerThatIsAway(t *testing.T) {
 	beforeTheStop := h.Walk().Replace(replaced, impatient)
 	cluster.TakeDown(t, 2)
 
+	t.Run("only a new name that may be the former one waits", func(t *testing.T) {
+		h := h.For(t)
+		renamed := declare("renamed", 1, 1)
+		if said := h.Plan(replaced, renamed).Diagnostics; strings.Contains(said.String(), "has to wait") {
+			t.Errorf("The new topic does not need the former name:\n%s", said)
+		}
+
+		p := h.Plan(replaced, renamed.With("name", acctest.Unknown))
+		p.Diagnostics.Warning(t, "Replacement").Expect(t, "has to wait")
+		h.ApplyWalk().Destroy(p).One(t).Expect(t, "Nothing was deleted")
+	})
+
 	t.Run("a replacement deletes nothing, and a destroy does", func(t *testing.T) {
 		h := h.For(t)
 		h.Requests.Reset()
 		h.ApplyPlan(beforeTheStop).One(t).Expect(t, `Cannot replace topic "replaced"`, "broker 2 is down", "KRaft", "Nothing was deleted")
 		h.ExpectNoWrites()
 
-		h.Destroy(replaced)
+		// Brokers may take longer than the short timeout to confirm the deletion.
+		h.ApplyPlan(h.Plan(replaced, nil))
+		if h.Requests.Count(kmsg.DeleteTopics.Int16()) == 0 {
+			t.Errorf("The destroy has waited like the replacement before it:\n%s", h.Requests)
+		}
 	})
 
 	for name, isReadOnly := range map[string]bool{"new replicas": false, "new replicas for a plan user": true} {
