@@ -133,9 +133,9 @@ func (c *Client) CreateACL(ctx context.Context, acl ACL) error {
 	if later, isLater := errors.AsType[LaterACLError](c.CheckACLNames(ctx, acl)); isLater {
 		return later
 	}
-	if rejected, ok := errors.AsType[*Error](err); ok && rejected.Permission == "" {
+	if rejected, ok := errors.AsType[*Error](err); ok && slices.Contains(codesOfACLPath, rejected.CodeName) {
 		if path := c.CheckACLPath(ctx, acl); errors.Is(path, ErrACLPath) {
-			return fmt.Errorf("%w (%s)", path, rejected.CodeName)
+			return fmt.Errorf("%w. Kafka says: %w", path, err)
 		}
 	}
 	return err

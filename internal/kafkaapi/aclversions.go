@@ -51,6 +51,9 @@ func (c *Client) CheckACLNames(ctx context.Context, acl ACL) error {
 // ErrACLPath means that the resource name of an ACL is not valid as the name of a node in ZooKeeper.
 var ErrACLPath = errors.New(`with ZooKeeper, Kafka's authorizer rejects a resource name that contains "/" or is "." or ".."`)
 
+// codesOfACLPath are the errors with which Kafka 3.9 rejects such a name. Their messages do not give the reason.
+var codesOfACLPath = []string{"INVALID_REQUEST", "UNKNOWN_SERVER_ERROR"}
+
 // CheckACLPath returns ErrACLPath if the cluster probably cannot store an ACL. Another authorizer than Kafka's may.
 func (c *Client) CheckACLPath(ctx context.Context, acl ACL) error {
 	if name := acl.ResourceName; !strings.Contains(name, "/") && name != "." && name != ".." {

@@ -187,7 +187,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	if plan.acl() != state.acl() && r.Run.Kafka != nil && !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(r.Validate(plan, func() error { return r.Run.Kafka.CheckACLNames(ctx, plan.acl()) })...)
-		if err := r.Run.Kafka.CheckACLPath(ctx, plan.acl()); errors.Is(err, kafkaapi.ErrACLPath) {
+		if err := r.Run.Kafka.CheckACLPath(ctx, plan.acl()); errors.Is(err, kafkaapi.ErrACLPath) && !r.Run.Command.IsApplying() {
 			resp.Diagnostics.AddAttributeWarning(path.Root("resource_name"), "Kafka may reject the name in an ACL",
 				display.Capitalize(diagnostics.Explain(err, otherName)))
 		}
