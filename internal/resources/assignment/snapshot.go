@@ -303,10 +303,11 @@ func (s snapshot) notInSync(wanted placement.Assignment, partitions []int32) []i
 	})
 }
 
-// withoutPreferredLeader returns those of the partitions whose leader is not their first replica.
+// withoutPreferredLeader returns those of the partitions whose leader is not their first replica. During a reassignment,
+// that is the first one of its target, because a broker may still show the former replicas.
 func (s snapshot) withoutPreferredLeader(partitions []int32) []int32 {
 	return slices.DeleteFunc(slices.Clone(partitions), func(p int32) bool {
-		return int(p) >= len(s.Partitions) || s.hidden || s.Partitions[p].Leader == s.replicas[p][0]
+		return int(p) >= len(s.Partitions) || s.hidden || slices.Index(s.target[p], s.Partitions[p].Leader) == 0
 	})
 }
 
