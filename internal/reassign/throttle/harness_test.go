@@ -234,6 +234,10 @@ func (b bench) clean(topics []string, brokers ...int32) {
 		}
 	}
 	for _, id := range brokers {
+		// With ZooKeeper, a busy broker can show a removal later than the throttler waits for it.
+		if len(b.rates(id)) > 0 {
+			b.cluster.WaitThrottlesApplied(b.t)
+		}
 		if got := b.rates(id); len(got) > 0 {
 			b.t.Errorf("Left on broker %d: %v", id, got)
 		}
