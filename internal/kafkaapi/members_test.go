@@ -66,6 +66,7 @@ func TestMembersOfEachProtocolCountWithoutACommit(t *testing.T) {
 		join("modern", false, kgo.ConsumerGroup(topic+"modern"), kgo.DisableAutoCommit(), kgo.ServerSideBalancer())
 	}
 	if testbed.Has(testbed.ShareGroups) {
+		cluster.CleanUpShareGroup(t, topic+"share")
 		join("share", false, kgo.ShareGroup(topic+"share"))
 	}
 	if testbed.Has(testbed.StreamsGroups) {

@@ -201,6 +201,7 @@ func TestRisksNameGroupsOfEachProtocol(t *testing.T) {
 	classic, modern, share := u.name+"-classic", u.name+"-modern", u.name+"-share"
 	u.Cluster.Commit(t, classic, u.name, 10)
 	u.Cluster.Commit(t, modern, u.name, 20)
+	u.Cluster.CleanUpShareGroup(t, share)
 	u.startShareGroup(share, 5)
 
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
