@@ -3,6 +3,7 @@
 package topicconfig_test
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
 	"net"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -187,6 +189,13 @@ func TestPlanAndApplySucceedWithOneBrokerDown(t *testing.T) {
 						t.Errorf("%s", d)
 					}
 				}
+				// The apply could not wait for the broker that it does not reach.
+				b.cluster.EachBroker(t, "the change", func(ctx context.Context, broker *kgo.Broker) error {
+					if got, err := ownAt(ctx, broker, b.topic); err != nil || got["segment.ms"] != "7200000" {
+						return fmt.Errorf("it shows %v (%w)", got, err)
+					}
+					return nil
+				})
 				b.has(configs{"segment.ms": "7200000"})
 				b.tf.Empty(b.resource, next)
 			})
