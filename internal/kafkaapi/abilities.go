@@ -36,21 +36,20 @@ type Abilities struct {
 	RejectsLikeKafka bool
 	// AssignsToFenced: it assigns replicas to brokers that are down, as KRaft does, whether it lists them or not.
 	AssignsToFenced bool
+	// HasZooKeeper: it has the requests of Apache Kafka with ZooKeeper. That adds partitions, and assigns those of a
+	// new topic, only on running brokers.
+	HasZooKeeper bool
 
 	// validatesTopics: it honours validate_only for new topics and partitions. validatesConfigs: it does for
 	// configs and quotas. validatesBrokers: it does for the configs of brokers, which Redpanda stores.
 	validatesTopics, validatesConfigs, validatesBrokers bool
 }
 
-// NeedsLiveBrokers reports whether the cluster adds partitions, and assigns those of a new topic, only on running
-// brokers, as Apache Kafka does with ZooKeeper.
-func (a Abilities) NeedsLiveBrokers() bool { return a.RejectsLikeKafka && !a.AssignsToFenced }
-
 // Abilities returns the abilities of the cluster. Call it after a request has succeeded.
 func (c *Client) Abilities() Abilities {
 	offers := func(key int16) bool { return c.transport.Offers(key, 0) }
 	quorum, reassigns := offers(opDescribeQuorum.key), offers(opReassign.key)
-	zooKeeper := c.hasZooKeeper()
+	zooKeeper := offers(apiLeaderAndISR) && !quorum
 	// Redpanda has this set of requests, and its handlers honour validate_only.
 	electsItself := reassigns && !offers(opElectLeaders.key) && !quorum
 	// Before Kafka 3.3, KRaft has no metadata.version. It creates the topics (KAFKA-13324) and the partitions
@@ -68,15 +67,11 @@ func (c *Client) Abilities() Abilities {
 		AcceptsReplicaLists: kRaft && reassigns && !electsItself || zooKeeper && reassigns == offers(opListReassignments.key),
 		RejectsLikeKafka:    c.transport.IsKRaft() || zooKeeper,
 		AssignsToFenced:     kRaft,
+		HasZooKeeper:        zooKeeper,
 		validatesTopics:     c.transport.IsKRaft() || zooKeeper || electsItself,
 		validatesConfigs:    !previewOfKRaft,
 		validatesBrokers:    c.transport.IsKRaft() || zooKeeper,
 	}
-}
-
-// hasZooKeeper reports whether the brokers have the requests of Apache Kafka with ZooKeeper.
-func (c *Client) hasZooKeeper() bool {
-	return c.transport.Offers(apiLeaderAndISR, 0) && !c.transport.Offers(opDescribeQuorum.key, 0)
 }
 
 // CapsMinInSync reports whether a partition never needs more replicas in sync than it has. That came with
@@ -94,9 +89,9 @@ type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean, StoresZeroQuotas bool }
 func (c *Client) ConfigDialect() ConfigDialect {
 	const fetchOf35, fetchOf39 = 15, 17
 	return ConfigDialect{
-		HasZooKeeper:     c.hasZooKeeper(),
+		HasZooKeeper:     c.Abilities().HasZooKeeper,
 		IgnoresUnclean:   c.Abilities().AssignsToFenced && !c.transport.Offers(apiFetch, fetchOf39),
-		StoresZeroQuotas: c.hasZooKeeper() || !c.transport.Offers(apiFetch, fetchOf35),
+		StoresZeroQuotas: c.Abilities().HasZooKeeper || !c.transport.Offers(apiFetch, fetchOf35),
 	}
 }
 
@@ -105,7 +100,7 @@ func (c *Client) ConfigDialect() ConfigDialect {
 func (c *Client) ForgetsTopicConfigs() (may, certainly bool) {
 	const apiJoinGroup, version = 11, 7
 
-	may = c.hasZooKeeper() && !c.transport.Offers(apiJoinGroup, version)
+	may = c.Abilities().HasZooKeeper && !c.transport.Offers(apiJoinGroup, version)
 	return may, may && !c.transport.Offers(opReassign.key, 0)
 }
 

@@ -266,7 +266,7 @@ type ACLDialect struct{ IgnoresRanges, WildcardSkipsAsterisks, NeedsIdempotentWr
 // traits. Call it after a request has succeeded.
 func (c *Client) ACLDialect() ACLDialect {
 	const version4dot4IV1 = 32 // KIP-1276
-	zooKeeper, kRaft := c.hasZooKeeper(), c.Abilities().AssignsToFenced
+	zooKeeper, kRaft := c.Abilities().HasZooKeeper, c.Abilities().AssignsToFenced
 
 	return ACLDialect{
 		IgnoresRanges:          (zooKeeper || kRaft) && c.transport.Features()["metadata.version"] < version4dot4IV1,

@@ -40,7 +40,7 @@ func (c *Client) CheckACLNames(ctx context.Context, acl ACL) error {
 			return err
 		}
 
-		isKafka := c.hasZooKeeper() || c.Abilities().AssignsToFenced
+		isKafka := c.Abilities().HasZooKeeper || c.Abilities().AssignsToFenced
 		if isKafka && !c.transport.Offers(since.request.key, since.version) {
 			return LaterACLError{name, since.release}
 		}
@@ -59,7 +59,7 @@ func (c *Client) CheckACLPath(ctx context.Context, acl ACL) error {
 	if name := acl.ResourceName; !strings.Contains(name, "/") && name != "." && name != ".." {
 		return nil
 	}
-	if _, err := c.Cluster(ctx); err != nil || !c.hasZooKeeper() {
+	if _, err := c.Cluster(ctx); err != nil || !c.Abilities().HasZooKeeper {
 		return err
 	}
 	return fmt.Errorf("the name is %q, and %w", acl.ResourceName, ErrACLPath)

@@ -158,7 +158,7 @@ func (c *Client) Awaited() Awaited {
 	const apiProduce, produceOf38 = 0, 11
 
 	switch {
-	case !c.transport.IsKRaft() && c.hasZooKeeper():
+	case !c.transport.IsKRaft() && c.Abilities().HasZooKeeper:
 		return AwaitsAll
 	case !c.transport.IsKRaft():
 		return AwaitsNew

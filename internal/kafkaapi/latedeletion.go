@@ -23,7 +23,7 @@ func (e LateDeletionError) Error() string {
 
 // CheckPromptDeletion returns a LateDeletionError if a topic could not be created again right after its deletion.
 func (c *Client) CheckPromptDeletion(ctx context.Context, name string) error {
-	if _, err := c.Cluster(ctx); err != nil || !c.hasZooKeeper() {
+	if _, err := c.Cluster(ctx); err != nil || !c.Abilities().HasZooKeeper {
 		return err
 	}
 

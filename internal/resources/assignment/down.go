@@ -25,12 +25,12 @@ func downWarning(topic, finding string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(fmt.Sprintf("New replicas of topic %q wait for a broker", topic),
 		finding+" These replicas are out of sync until their broker is back, and producers with acks=all fail if fewer "+
 			"than min.insync.replicas are left. Start the broker. If it is gone for good, leave it out of the topic's "+
-			"placement.brokers.")
+			"assignment or placement.brokers.")
 }
 
 // needsDownBrokers is downWarning for replicas that Kafka with ZooKeeper does not create at all.
 func (p *operation) needsDownBrokers(finding string) diag.Diagnostic {
-	if !p.kafka.Abilities().NeedsLiveBrokers() {
+	if !p.kafka.Abilities().HasZooKeeper {
 		return downWarning(p.Topic, finding)
 	}
 	return diag.NewWarningDiagnostic(fmt.Sprintf("New replicas of topic %q need running brokers", p.Topic),
@@ -50,7 +50,11 @@ func (p *Part) WarnOfAwayBrokers(topic string, err error) diag.Diagnostics {
 		"For topic %q, %s The apply waits for that within its timeout.", topic, display.Sentence(away.Error())))}
 }
 
-func areDown(brokers []int32) string {
+// areDown returns the finding for the result of downAmong. Without the registered brokers, a mistyped ID looks the same.
+func areDown(brokers []int32, registered bool) string {
+	if !registered {
+		return fmt.Sprintf("Brokers %s are down or do not exist, and get replicas.", display.IDs(brokers))
+	}
 	return fmt.Sprintf("Brokers %s are down and get replicas.", display.IDs(brokers))
 }
 
@@ -84,7 +88,7 @@ func (p *operation) warnOfNewTopic(ctx context.Context) {
 
 	switch down := downAmong(lists, brokers, registered); {
 	case len(down) > 0:
-		p.diags.Append(downWarning(p.Topic, areDown(down)))
+		p.diags.Append(downWarning(p.Topic, areDown(down, registered)))
 	case lists != nil:
 	case registered:
 		p.diags.Append(downWarning(p.Topic, fmt.Sprintf("Brokers %s are down, and Kafka may give them replicas.", display.IDs(fenced(brokers)))))
@@ -102,7 +106,7 @@ func createdOnDownBrokers(s snapshot) diag.Diagnostics {
 	}
 
 	if down := downAmong(outOfSync, s.brokers, s.registered); len(down) > 0 {
-		return diag.Diagnostics{downWarning(s.Name, areDown(down))}
+		return diag.Diagnostics{downWarning(s.Name, areDown(down, s.registered))}
 	}
 	return nil
 }
@@ -129,7 +133,7 @@ func (p *Part) aroundDownBrokers(ctx context.Context, counts kafkaapi.NewTopic, 
 // are left for producers.
 func (p *operation) warnOfNewPartitions(ctx context.Context, c comparison) {
 	if change, down := p.downReplicas(c); len(down) > 0 {
-		p.diags.Append(p.needsDownBrokers(areDown(down)))
+		p.diags.Append(p.needsDownBrokers(areDown(down, c.registered)))
 		p.diags.Append(p.run.CheckRisks(ctx, change)...)
 	}
 }

@@ -71,7 +71,7 @@ func (r *Resource) checkBrokers(ctx context.Context, name string, t kafkaapi.New
 	case problem == "":
 	case complete:
 		diags.AddAttributeError(at, summary, problem+" Correct the configuration; nothing was written.")
-	case abilities.NeedsLiveBrokers() && len(t.Assignment) == 0:
+	case abilities.HasZooKeeper && len(t.Assignment) == 0:
 		diags.AddAttributeError(at, summary, problem+" "+brokerMayBeDown)
 	default:
 		// Before Kafka 4.0, brokers do not list those that are down. KRaft counts them, and ZooKeeper accepts any ID.

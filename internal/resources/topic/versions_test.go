@@ -15,7 +15,11 @@ func TestNewPartitionWithoutALiveBrokerFailsThePlan(t *testing.T) {
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	config := values{"name": testbed.UniqueName(t), "assignment": values{"0": []any{1}, "1": []any{4711}}}
 
-	h.Plan(h.Resource(kafkaTopic), config).Diagnostics.Errors().One(t).Expect(t, "4711")
+	all := h.Plan(h.Resource(kafkaTopic), config).Diagnostics
+	all.Errors().One(t).Expect(t, "4711")
+	if strings.Contains(all.String(), "are down and") {
+		t.Errorf("Nothing shows that broker 4711 exists, but the plan says:\n%s", all)
+	}
 
 	h.ImitatePlanUser(false)
 	said := h.Plan(h.Resource(kafkaTopic), config).Diagnostics.Errors().One(t)
