@@ -244,12 +244,17 @@ func (r rate) wanted(configured int64) int64 {
 	return configured
 }
 
+// mayBe reports whether the broker has this rate of its own, or one whose value it hides. 0 stands for no rate.
+func (r rate) mayBe(value int64) bool {
+	return r.set && value != 0 && (r.value == value || r.value < 0)
+}
+
 // decide returns the rate to set, 0 to leave the present one, and the rate to remove afterwards, 0 if
 // the present one was set outside this provider and stays. noted is the rate that an earlier apply
 // noted as its own, 0 for nothing. resumed: reassignments were begun under a throttle by an apply that
 // was killed and noted nothing. A rate that equals the configured one is taken for a killed apply's.
 func (r rate) decide(configured, noted int64, resumed bool) (set, owned int64) {
-	isOurs := resumed || noted != 0 && (r.value == noted || r.value < 0)
+	isOurs := resumed || r.mayBe(noted)
 	switch wanted := r.wanted(configured); {
 	case r.set && (r.value == configured || r.value == wanted && isOurs):
 		return 0, r.value

@@ -223,14 +223,14 @@ func releaseRatesOf(ctx context.Context, kafka Kafka, id int32, b *broker) (remo
 			"The next apply that moves replicas of this broker removes them. To remove them yourself: %s", id, err, removeRates(id, keysWith(b.owned)))}
 	}
 	b.owned, b.stuck = [sides]int64{}, false
-	if len(a.Delete) > 0 {
-		awaitRatesRemoved(ctx, kafka, id, removed)
+	if len(a.Delete) > 0 && !awaitRatesRemoved(ctx, kafka, id, removed) {
+		b.removed = removed
 	}
 	return removed, warnings
 }
 
-// awaitRatesRemoved only logs if it takes too long.
-func awaitRatesRemoved(ctx context.Context, kafka Kafka, id int32, removed [sides]int64) {
+// awaitRatesRemoved reports whether the broker has shown the removal in time.
+func awaitRatesRemoved(ctx context.Context, kafka Kafka, id int32, removed [sides]int64) bool {
 	ctx, cancel := context.WithTimeout(ctx, removeTimeout)
 	defer cancel()
 	err := await(ctx, fmt.Sprintf("broker %d to remove its throttle rates", id), func() (bool, error) {
@@ -240,6 +240,7 @@ func awaitRatesRemoved(ctx context.Context, kafka Kafka, id int32, removed [side
 	if err != nil {
 		tflog.Info(ctx, "broker still shows throttle rates that were removed", map[string]any{"broker": id, "error": err.Error()})
 	}
+	return err == nil
 }
 
 // neededByOthers returns the brokers whose rates reassignments of other tools need at the moment,

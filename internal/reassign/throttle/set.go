@@ -191,9 +191,10 @@ func (s *setting) setRates(ctx context.Context) {
 			s.fail(kafkaapi.BrokerEntity(id), errs[i])
 			continue
 		}
-		s.warnOfRates(id, found[i])
+		current := s.broker(id).current(found[i])
+		s.warnOfRates(id, current)
 		var change [sides]int64
-		for side, r := range found[i] {
+		for side, r := range current {
 			owned := &s.broker(id).owned[side]
 			change[side], *owned = r.decide(s.configured, *owned, s.resumed[id])
 		}
@@ -205,6 +206,7 @@ func (s *setting) setRates(ctx context.Context) {
 			s.fail(result.Entity, result.Err)
 		} else if id, is := result.Entity.BrokerID(); is {
 			s.rated = append(s.rated, id)
+			s.broker(id).removed = [sides]int64{}
 		}
 	}
 }
@@ -280,8 +282,7 @@ func awaitRates(ctx context.Context, kafka Kafka, id int32, wanted [sides]int64,
 		found, errs := readRates(ctx, kafka, []int32{id})
 		missing := wanted
 		for side, r := range found[0] {
-			// Kafka before 2.6 hides the values of these keys but shows that they are set.
-			if r.set && (r.value < 0 || r.value == wanted[side]) {
+			if r.mayBe(wanted[side]) {
 				missing[side] = 0
 			}
 		}

@@ -77,12 +77,25 @@ type topic struct {
 type broker struct {
 	// owned are the rates to remove, 0 for none.
 	owned [sides]int64
+	// removed are the rates that this apply has removed, and that the broker may still show.
+	removed [sides]int64
 	// unresponsive is when the broker last did not respond. stuck: removing its rates failed.
 	unresponsive time.Time
 	stuck        bool
 	// unrated: reassignments in progress need Set again, because the broker has come back, or has the rate of
 	// an earlier apply.
 	unrated bool
+}
+
+// current returns the rates as they are after the removals of this apply. With ZooKeeper, a busy broker shows a removed
+// rate for seconds, and a copy that relied on it would lose its throttle.
+func (b *broker) current(found [sides]rate) [sides]rate {
+	for side, r := range found {
+		if r.mayBe(b.removed[side]) {
+			found[side] = rate{inherited: r.inherited}
+		}
+	}
+	return found
 }
 
 // retryTime is how long a broker that did not respond is not asked again. If it hangs, each request
