@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -25,6 +26,7 @@ func TestZooKeeperWithABrokerThatIsAway(t *testing.T) {
 	grown := h.Create(kafkaTopic, declare("grown", 1, 2))
 	replaced := h.Create(kafkaTopic, impatient)
 	waiting := h.Create(kafkaTopic, declare("waiting", 2, 2))
+	h.Create(kafkaTopic, declare("tainted", 1, 2))
 
 	beforeTheStop := h.Walk().Replace(replaced, impatient)
 	cluster.TakeDown(t, 2)
@@ -52,6 +54,24 @@ func TestZooKeeperWithABrokerThatIsAway(t *testing.T) {
 		if h.Requests.Count(kmsg.DeleteTopics.Int16()) == 0 {
 			t.Errorf("The destroy has waited like the replacement before it:\n%s", h.Requests)
 		}
+	})
+
+	t.Run("Terraform deletes no tainted topic", func(t *testing.T) {
+		w := cli.New(t)
+		w.Write("main.tf", cli.ProviderBlock(cluster.BootstrapServers())+`
+resource "kafka_topic" "test" {
+  name                = "tainted"
+  deletion_protection = false
+  timeouts { delete = "5s" }
+}
+`)
+		w.Run("import", "kafka_topic.test", "tainted").Succeeds()
+		w.Run("apply", "-auto-approve").Succeeds()
+		w.Run("taint", "kafka_topic.test").Succeeds()
+		w.Run("apply", "-auto-approve").Exits(1).Says("has to wait", "broker 2 is down", "Nothing was deleted")
+
+		w.Run("untaint", "kafka_topic.test").Succeeds()
+		w.Run("plan", "-detailed-exitcode").Succeeds()
 	})
 
 	for name, isReadOnly := range map[string]bool{"new replicas": false, "new replicas for a plan user": true} {
