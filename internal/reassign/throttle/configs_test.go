@@ -103,6 +103,14 @@ func TestBrokersOfOtherReassignmentsAreFound(t *testing.T) {
 	}
 }
 
+func TestReassignmentOfADeletedTopicNeedsNoRates(t *testing.T) {
+	got := throttledBrokers(map[string]foundLists{"deleted": {err: kafkaapi.ErrUnknownTopic}},
+		map[string]map[int32]kafkaapi.Reassignment{"deleted": {0: {Replicas: []int32{1, 2}, Adding: []int32{2}}}})
+	if len(got) > 0 {
+		t.Errorf("Needed: %v", got)
+	}
+}
+
 // pairs reads replicas from a text such as "0:1,0:2".
 func pairs(text string) []replica {
 	list, err := parseList(text)

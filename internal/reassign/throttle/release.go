@@ -264,6 +264,10 @@ func throttledBrokers(found map[string]foundLists, reassignments map[string]map[
 	needed := map[int32]string{}
 	for _, name := range keysOf(reassignments) {
 		l := found[name]
+		// With ZooKeeper, the controller lists the reassignments of a deleted topic until all its replicas are gone.
+		if errors.Is(l.err, kafkaapi.ErrUnknownTopic) {
+			continue
+		}
 		for partition, reassignment := range reassignments[name] {
 			// An entry can remain of a cancelled reassignment to another broker.
 			ids := l.where(func(r replica) bool {
