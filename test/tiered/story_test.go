@@ -102,10 +102,11 @@ func (h harness) waitUnreadable(topic string) {
 }
 
 func TestTieredStorageDeletesWithAnEmptyPolicy(t *testing.T) {
-	testbed.Needs(t, testbed.TieredEmptyPolicy)
 	h := newHarness(t)
 	ledger := h.create("ledger", with(plain, configs{"cleanup.policy": ""}))
 	h.Cluster.ProduceRecords(t, ledger.name, 1, testbed.Records{Count: 3, Bytes: large.Bytes, Age: 30 * day})
+	// A new record closes the last old segment, because Kafka 3.7 keeps the active one.
+	h.Cluster.ProduceRecords(t, ledger.name, 1, testbed.Records{Count: 1, Bytes: large.Bytes})
 
 	on := ledger.with(configs{"remote.storage.enable": "true"})
 	h.Plan(ledger.resource, on).Diagnostics.One(t).Expect(t, "up to 3 records", "Risk: data_loss:"+ledger.name)
