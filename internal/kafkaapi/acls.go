@@ -125,18 +125,16 @@ func compareACLs(a, b ACL) int {
 // success.
 func (c *Client) CreateACL(ctx context.Context, acl ACL) error {
 	err := cmp.Or(c.aclWrites.Do(ctx, aclWrite{ACL: acl}))
-	if err == nil {
-		return nil
+	if rejected, ok := errors.AsType[*Error](err); !ok || !slices.Contains(codesWithoutReason, rejected.CodeName) {
+		return err
 	}
 
 	// The version only explains a failure, because a proxy may hide the request that shows it.
 	if later, isLater := errors.AsType[LaterACLError](c.CheckACLNames(ctx, acl)); isLater {
-		return later
+		return fmt.Errorf("%w. Kafka says: %w", later, err)
 	}
-	if rejected, ok := errors.AsType[*Error](err); ok && slices.Contains(codesOfACLPath, rejected.CodeName) {
-		if path := c.CheckACLPath(ctx, acl); errors.Is(path, ErrACLPath) {
-			return fmt.Errorf("%w. Kafka says: %w", path, err)
-		}
+	if path := c.CheckACLPath(ctx, acl); errors.Is(path, ErrACLPath) {
+		return fmt.Errorf("%w. Kafka says: %w", path, err)
 	}
 	return err
 }

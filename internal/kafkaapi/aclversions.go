@@ -9,8 +9,12 @@ import (
 	"strings"
 )
 
-// laterACLNames has the operations and resource types that older brokers reject without a reason, together with all
-// other ACLs of the request. Each came in the same release as a version of a request.
+// codesWithoutReason are the errors with which Kafka 3 rejects the ACLs that the checks of this file find. Their
+// messages do not give the reason.
+var codesWithoutReason = []string{"INVALID_REQUEST", "UNKNOWN_SERVER_ERROR"}
+
+// laterACLNames has the operations and resource types that older brokers reject without a reason.
+// Each came in the same release as a version of a request.
 var laterACLNames = map[string]struct {
 	release string
 	request api
@@ -50,9 +54,6 @@ func (c *Client) CheckACLNames(ctx context.Context, acl ACL) error {
 
 // ErrACLPath means that the resource name of an ACL is not valid as the name of a node in ZooKeeper.
 var ErrACLPath = errors.New(`with ZooKeeper, Kafka's authorizer rejects a resource name that contains "/" or is "." or ".."`)
-
-// codesOfACLPath are the errors with which Kafka 3.9 rejects such a name. Their messages do not give the reason.
-var codesOfACLPath = []string{"INVALID_REQUEST", "UNKNOWN_SERVER_ERROR"}
 
 // CheckACLPath returns ErrACLPath if the cluster probably cannot store an ACL. Another authorizer than Kafka's may.
 func (c *Client) CheckACLPath(ctx context.Context, acl ACL) error {

@@ -8,7 +8,7 @@
 //	configchange.go  effective configs before and after a change
 //	layers.go        the levels from which a topic inherits, and the edits of one plan that add up
 //	configrules.go   the table of rules about configs
-//	retention.go     the rules about configs that delete records
+//	retention.go     the rules about configs that delete records, and tiering.go those about tiered storage
 //	cleanup.go       changes of the way in which Kafka deletes, and the topics that hold state
 //	records.go       facts about records, and counts from them; unread.go: which of them groups have not read
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go at each of its brokers

@@ -72,8 +72,11 @@ func TestOperationOfANewerKafka(t *testing.T) {
 
 	h.Plan(h.Resource(kafkaACL), config).Diagnostics.Errors().One(t).Expect(t, "TwoPhaseCommit needs Kafka 4.1", "Upgrade")
 
+	h.Provider["plan_validation"] = "warn"
+	h.Plan(h.Resource(kafkaACL), config).Diagnostics.OneWarning(t).Expect(t, "TwoPhaseCommit needs Kafka 4.1")
+
 	h.Provider["plan_validation"] = "off"
-	h.ApplyPlan(h.Plan(h.Resource(kafkaACL), config)).One(t).Expect(t, "TwoPhaseCommit needs Kafka 4.1", "Upgrade")
+	h.ApplyPlan(h.Plan(h.Resource(kafkaACL), config)).One(t).Expect(t, "TwoPhaseCommit needs Kafka 4.1", "Kafka says", "Upgrade")
 }
 
 func TestNameThatZooKeeperCannotStore(t *testing.T) {

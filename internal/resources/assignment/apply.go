@@ -413,7 +413,7 @@ func (a *applying) elect(ctx context.Context, partitions []int32) ([]int32, erro
 	elections, err := reassign.Elect(ctx, a.kafka, kafkaapi.TopicPartitions{a.Topic: partitions})
 	if _, answered := errors.AsType[*kafkaapi.Error](err); !answered && errors.Is(err, kafkaapi.ErrUnsupported) {
 		a.diags.AddWarning(fmt.Sprintf("Leaders of topic %q were not elected", a.Topic),
-			"The replicas are as declared, but this cluster does not support ElectLeaders. Set elect_preferred_leaders = false.")
+			"The replicas are as declared, but this cluster does not support ElectLeaders, which Kafka has since version 2.2. Set elect_preferred_leaders = false.")
 		return nil, nil
 	}
 	if err != nil {

@@ -241,7 +241,8 @@ func (o *Object[Model]) Validate(plan Model, request func() error) diag.Diagnost
 		return o.Run.NotValidated(o.TypeName, o.Kind.Key(plan), err)
 	}
 	problem := o.Failed("write", plan, err)
-	if o.Run.PlanValidation == runstate.ValidationWarn && errors.Is(err, kafkaapi.ErrInvalidConfig) {
+	_, isTooNew := errors.AsType[kafkaapi.LaterACLError](err)
+	if o.Run.PlanValidation == runstate.ValidationWarn && (isTooNew || errors.Is(err, kafkaapi.ErrInvalidConfig)) {
 		problem = diag.NewWarningDiagnostic(problem.Summary(), problem.Detail())
 	}
 	return diag.Diagnostics{problem}
