@@ -228,7 +228,7 @@ func TestManyEntitiesAndRecords(t *testing.T) {
 	// KRaft accepts at most 10 000 records in a request. 700 topics of 15 keys are 10 500.
 	ctx := testContext(t)
 	client, cluster := sharedClient(t)
-	const topics = 700
+	topics := testbed.ByMode(700, testbed.ManyTopics())
 	prefix := testbed.UniqueName(t)
 	var names []string
 	var alterations []Alteration

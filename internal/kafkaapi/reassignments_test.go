@@ -56,20 +56,27 @@ func TestMovePartitions(t *testing.T) {
 	}
 }
 
-// More partitions than fit into one request.
+// More partitions than fit into one request. With ZooKeeper, so many moves keep the controller from other tests for
+// minutes. Most partitions do not exist there, and their errors show that they were sent.
 func TestMoveManyPartitions(t *testing.T) {
 	ctx := testContext(t)
 	client, cluster := sharedClient(t)
-	topic := cluster.UniqueTopic(t, maxReassignments+20, 1)
-	moves, want := map[int32][]int32{}, make([][]int32, maxReassignments+20)
+	const many = maxReassignments + 20
+	existing := testbed.ByMode[int32](many, 20)
+	topic := cluster.UniqueTopic(t, existing, 1)
+	moves, want := map[int32][]int32{}, make([][]int32, many)
 	for p := range want {
 		want[p] = []int32{int32(p%3) + 1}
 		moves[int32(p)] = want[p]
 	}
-	if rejected := reassignOne(ctx, client, topic, moves); len(rejected) > 0 {
-		t.Fatal(rejected)
+
+	rejected := reassignOne(ctx, client, topic, moves)
+	for p := range moves {
+		if err := rejected[p]; p < existing && err != nil || p >= existing && !errors.Is(err, ErrUnknownTopic) {
+			t.Fatalf("partition %d of %d gives %v", p, existing, err)
+		}
 	}
-	waitReplicas(ctx, t, client, topic, want)
+	waitReplicas(ctx, t, client, topic, want[:existing])
 }
 
 // Electing a leader that leads already is a success (ELECTION_NOT_NEEDED).

@@ -38,6 +38,13 @@ func (h harness) topicOn(brokers ...any) string {
 	return name
 }
 
+// produceOld writes records to partition 0 that only the latest configs keep. With ZooKeeper, a broker describes a
+// retention before it uses it, and would delete them at once.
+func (h harness) produceOld(topic string, count int, age time.Duration) {
+	h.Cluster.WaitConfigsApplied(h.t)
+	h.Cluster.ProduceAged(h.t, topic, 0, count, age)
+}
+
 // produceLarge writes a record of 200 kB that does not compress.
 func (h harness) produceLarge(topic string) {
 	record := &kgo.Record{Topic: topic, Value: make([]byte, 200_000)}
@@ -134,8 +141,7 @@ func TestChangesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 					h.SetUp(steps[i].resource, named(s.before))
 				}
 			}
-			h.Cluster.WaitConfigsApplied(t)
-			h.Cluster.ProduceAged(t, topic, 0, 5, tenDays)
+			h.produceOld(topic, 5, tenDays)
 			h.Provider["plan_validation"], h.Provider["fail_on_risks"] = "off", []string{"data_loss", "outage"}
 
 			for i, order := range orders(steps) {
@@ -181,8 +187,7 @@ func TestRenamedConfigsHaveOneVerdict(t *testing.T) {
 	topic := h.topicOn(1)
 	config := values{"topic": topic, "config": configs{"retention.ms": oneMonth}}
 	steps := []step{{resource: h.Create(topicConfig, config)}, {resource: h.Resource(topicConfig), after: config}}
-	h.Cluster.WaitConfigsApplied(t)
-	h.Cluster.ProduceAged(t, topic, 0, 5, tenDays)
+	h.produceOld(topic, 5, tenDays)
 	h.Provider["fail_on_risks"] = []string{"data_loss"}
 
 	for i, order := range orders(steps) {
@@ -216,7 +221,7 @@ func TestTopicInheritsFromTheBrokersOfItsReplicas(t *testing.T) {
 	onLong, onShort := h.topicOn(2), h.topicOn(1)
 	kept := h.Create(topicConfig, values{"topic": onShort, "config": configs{"retention.ms": "345600000"}})
 	h.Cluster.ProduceAged(t, onLong, 0, 300, 48*time.Hour)
-	h.Cluster.ProduceAged(t, onShort, 0, 20, 48*time.Hour)
+	h.produceOld(onShort, 20, 48*time.Hour)
 
 	check := func() {
 		h.Plan(h.Resource(topicConfig), values{"topic": onLong, "config": configs{"retention.ms": oneDay}}).Diagnostics.One(t).
@@ -278,8 +283,7 @@ resource "kafka_topic_assignment" "orders" {
 
 	write(oneMonth, `"retention.ms" = `+oneMonth, 1)
 	w.Run("apply", "-auto-approve").Succeeds()
-	h.Cluster.WaitConfigsApplied(t)
-	h.Cluster.ProduceAged(t, topic, 0, 5, tenDays)
+	h.produceOld(topic, 5, tenDays)
 	write(oneDay, `"min.insync.replicas" = 2`, 3)
 	w.FailOnRisks()
 
