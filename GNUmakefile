@@ -174,6 +174,9 @@ vuln: have-go ## Look for known vulnerabilities that the code reaches
 
 .PHONY: test test-all
 test: short := -short
+# Without inlining and debug data, this module compiles in a third less time. The variable also reaches the builds
+# inside tests, so all share one compilation. test-all tests the code as it is released.
+test: export GOFLAGS += '-gcflags=github.com/kafka-layout/terraform-provider-kafka/...=-l -dwarf=false'
 test: ## Unit and acceptance tests without the slow ones (on another Kafka: TESTBED_KAFKA_VERSION=3.7.2 or 3.9.2-zookeeper)
 test-all: ## All tests, also those that start other versions of Kafka or stop brokers, with the race detector
 test-all: $(BIN)/conftest/bin/conftest

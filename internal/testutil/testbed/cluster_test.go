@@ -315,7 +315,7 @@ func TestStartNamesTheLogWhereAPortIsTaken(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for name, ports := range map[string][]int{"all": all, "of the last broker": {0, 0, all[2]}} {
+	for name, ports := range map[string][]int{"of the only broker": all[:1], "of the last broker": {0, 0, all[2]}} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("TMPDIR", t.TempDir()) // a failed start leaves its logs
 			ctx, cancel := context.WithTimeout(t.Context(), startTimeout)

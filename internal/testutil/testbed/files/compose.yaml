@@ -26,9 +26,11 @@ x-environment: &environment
   # Small, as many nodes share one machine.
   KAFKA_HEAP_OPTS: -Xms256m -Xmx256m
   # A start needs a quarter less CPU time without early garbage collections and the verification of Kafka's classes.
+  # Huge pages save page faults. Only Java on Linux knows that option.
   KAFKA_JVM_PERFORMANCE_OPTS: >-
     -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m -XX:-UsePerfData
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+    -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
   KAFKA_NUM_NETWORK_THREADS: 2
   KAFKA_NUM_IO_THREADS: 4
   KAFKA_LOG_CLEANER_DEDUPE_BUFFER_SIZE: 4194304
