@@ -38,9 +38,7 @@ func TestThrottleOfAKilledApplyIsRemoved(t *testing.T) {
 		t.Errorf("Found %+v, and %q", held, warnings)
 	}
 	b.quiet(next.Release(t.Context(), nil))
-	if got, want := b.rates(2), (map[string]string{followerRate: ownRate(11 * mega)}); !maps.Equal(got, want) {
-		t.Errorf("Broker 2 has %v, want %v", got, want)
-	}
+	b.keeps(2, map[string]string{followerRate: ownRate(11 * mega)})
 	b.clean([]string{topic}, 1)
 	next, warnings = b.next(10*mega, topic, nil, noneMoves)
 	if held := next.Held(topic); held != nil || len(warnings) > 0 {
@@ -84,9 +82,7 @@ func TestRaisedThrottleAppliesToReassignmentsInProgress(t *testing.T) {
 	b.ended(m)
 	b.quiet(none.Release(t.Context(), nil))
 	b.clean([]string{topic}, 2)
-	if got, want := b.rates(1), (map[string]string{leaderRate: ownRate(100 * mega)}); !maps.Equal(got, want) {
-		t.Errorf("Broker 1 has %v, want %v", got, want)
-	}
+	b.keeps(1, map[string]string{leaderRate: ownRate(100 * mega)})
 }
 
 // Reassignments of a killed apply are taken over with the configured rate. A warning names the old

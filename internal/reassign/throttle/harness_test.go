@@ -234,13 +234,19 @@ func (b bench) clean(topics []string, brokers ...int32) {
 		}
 	}
 	for _, id := range brokers {
-		// With ZooKeeper, a busy broker can show a removal later than the throttler waits for it.
-		if len(b.rates(id)) > 0 {
-			b.cluster.WaitThrottlesApplied(b.t)
-		}
-		if got := b.rates(id); len(got) > 0 {
-			b.t.Errorf("Left on broker %d: %v", id, got)
-		}
+		b.keeps(id, nil)
+	}
+}
+
+// keeps fails the test unless a release has left exactly these rates on a broker. With ZooKeeper, a busy broker can
+// show a removal later than the throttler waits for it.
+func (b bench) keeps(broker int32, want map[string]string) {
+	b.t.Helper()
+	if len(want) > 0 || len(b.rates(broker)) > 0 {
+		b.cluster.WaitThrottlesApplied(b.t)
+	}
+	if got := b.rates(broker); !maps.Equal(got, want) {
+		b.t.Errorf("Left on broker %d: %v, want %v", broker, got, want)
 	}
 }
 

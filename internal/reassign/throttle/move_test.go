@@ -69,6 +69,8 @@ func TestBrokersCopyAtTheThrottle(t *testing.T) {
 
 // Throttling T topics on B brokers takes B + T/100 requests.
 func TestThrottlingManyTopicsTakesFewRequests(t *testing.T) {
+	// As the only parallel test, it runs last. With ZooKeeper, its writes would delay those of all later tests.
+	t.Parallel()
 	b := newBench(t)
 	prefix := testbed.UniqueName(t)
 	var names []string

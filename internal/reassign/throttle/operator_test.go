@@ -39,12 +39,8 @@ func TestRatesOfAnOperatorApplyAndStay(t *testing.T) {
 	}
 	b.quiet(b.covered(th.Set(t.Context(), []throttle.Move{m}))) // there is only one warning
 	b.quiet(th.Release(t.Context(), nil))
-	if got := b.rates(1); !maps.Equal(got, before) {
-		t.Errorf("Afterwards broker 1 has %v, want %v", got, before)
-	}
-	if got, want := b.rates(2), map[string]string{leaderRate: atDefault}; !maps.Equal(got, want) {
-		t.Errorf("Afterwards broker 2 has %v, want %v", got, want)
-	}
+	b.keeps(1, before)
+	b.keeps(2, map[string]string{leaderRate: atDefault})
 	b.clean([]string{topic})
 }
 
@@ -63,9 +59,7 @@ func TestRateInServerPropertiesAppliesAndStays(t *testing.T) {
 	}
 	b.quiet(th.Release(t.Context(), nil))
 	for _, id := range []int32{1, 2} {
-		if got := b.rates(id); !maps.Equal(got, static) {
-			t.Errorf("Afterwards broker %d has %v, want %v", id, got, static)
-		}
+		b.keeps(id, static)
 	}
 	b.clean([]string{topic})
 }
@@ -89,9 +83,7 @@ func TestRateChangedDuringAReassignmentStays(t *testing.T) {
 	for id, want := range map[int32]map[string]string{
 		1: {leaderRate: ownRate(30 * mega), followerRate: ownRate(40 * mega)}, 2: {followerRate: ownRate(20 * mega)},
 	} {
-		if got := b.rates(id); !maps.Equal(got, want) {
-			t.Errorf("Broker %d has %v, want %v", id, got, want)
-		}
+		b.keeps(id, want)
 	}
 	b.clean([]string{topic})
 }
@@ -150,9 +142,7 @@ func TestThrottleOnOlderVersionsOfKafka(t *testing.T) {
 			b.ended(m)
 			b.quiet(th.Release(t.Context(), nil))
 			b.clean([]string{topic}, 2)
-			if got, want := b.rates(1), (map[string]string{leaderRate: ownRate(7 * mega)}); !maps.Equal(got, want) {
-				t.Errorf("Broker 1 has %v, want %v", got, want)
-			}
+			b.keeps(1, map[string]string{leaderRate: ownRate(7 * mega)})
 		})
 	}
 }

@@ -109,6 +109,11 @@ func (b bench) setRates(id int32, bytesPerSecond string) {
 // untouched fails the test if a broker or a topic has a throttle.
 func (b bench) untouched() {
 	b.t.Helper()
+	if b.throttleKeys() == "" {
+		return
+	}
+
+	b.cluster.WaitThrottlesApplied(b.t)
 	if left := b.throttleKeys(); left != "" {
 		b.t.Errorf("These throttles are left:\n%s", left)
 	}
