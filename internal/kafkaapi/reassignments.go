@@ -113,8 +113,12 @@ func joinPartitions(callers []TopicPartitions) TopicPartitions {
 func sendToController[Response any](
 	ctx context.Context, c *Client, message transport.Message[Response], entities int, check func(Response) error,
 ) (response Response, err error) {
+	request := transport.Request[Response]{
+		Message: message, To: transport.ToController, Entities: entities,
+		Misdirected: func(r Response) bool { return isNotController(check(r)) },
+	}
 	c.repeat(ctx, func() bool {
-		response, err = transport.Send(ctx, c.transport, transport.Request[Response]{Message: message, To: transport.ToController, Entities: entities})
+		response, err = transport.Send(ctx, c.transport, request)
 		if err == nil {
 			err = check(response)
 		}

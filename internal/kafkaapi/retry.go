@@ -75,7 +75,9 @@ func (w writer[T, Response]) run(ctx context.Context, items []T) []error {
 	all := newPart(items, w.client.transport.NewBackoff())
 	var r transport.Request[Response]
 	for parts := []part[T]{all}; len(parts) > 0; {
-		r = w.request(parts[0].items())
+		todo := parts[0].items()
+		r = w.request(todo)
+		r.Misdirected = func(response Response) bool { return isNotController(w.errorOf(todo[0], 0, response)) }
 		response, err := transport.Send(ctx, w.client.transport, r)
 		parts = append(w.retry(ctx, parts[0], r, response, err), parts[1:]...)
 	}

@@ -57,6 +57,9 @@ type Request[Response any] struct {
 	Spread bool
 	// Local is set if the broker processes it itself, although it forwards other requests with this key.
 	Local bool
+	// Misdirected, if set, recognizes the response of a broker that cannot process the request. If another broker was
+	// silent before, Send returns that failure instead, because it is the reason.
+	Misdirected func(Response) bool
 }
 
 // Target says which brokers can process a request. The zero value stands for any broker.

@@ -47,6 +47,9 @@ func Send[Response any](ctx context.Context, c *Client, r Request[Response]) (Re
 		sent := cn != nil && cn.socket.key.Int16() == t.key
 		if err = c.release(cn, err); err == nil {
 			t.succeeded(b, time.Since(start))
+			if t.firstSilent != nil && r.Misdirected != nil && r.Misdirected(response) {
+				return none, t.firstSilent
+			}
 			return response, nil
 		}
 		if err = t.failed(ctx, b, sent, err); err != nil {
@@ -68,6 +71,8 @@ type tries struct {
 	round  int
 	// failures has the last error of each broker.
 	failures map[int32]*BrokerError
+	// firstSilent is the error of the first broker that did not respond in time.
+	firstSilent *BrokerError
 }
 
 func newTries[Response any](c *Client, r Request[Response]) *tries {
@@ -211,6 +216,7 @@ func (t *tries) failed(ctx context.Context, b Broker, connected bool, err error)
 	t.counts[b.ID]++
 	if errors.Is(err, errNoResponse) {
 		t.counts[b.ID] = MaxTries // another try would take as long again
+		t.firstSilent = cmp.Or(t.firstSilent, failure)
 	}
 	return nil
 }

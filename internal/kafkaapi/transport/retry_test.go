@@ -4,6 +4,7 @@ package transport
 
 import (
 	"context"
+	"io"
 	"testing"
 	"time"
 
@@ -63,6 +64,18 @@ func TestRequestsAvoidBusyAndFailedBrokers(t *testing.T) {
 				t.Errorf("broker %d, want %d", got.ID, tt.want)
 			}
 		})
+	}
+}
+
+func TestFirstSilentBrokerIsRemembered(t *testing.T) {
+	tries := newTries(New(Options{}), Request[struct{}]{To: ToController})
+	for id, cause := range []error{io.EOF, errNoResponse, errNoResponse} {
+		if err := tries.failed(t.Context(), Broker{ID: int32(id)}, true, cause); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := tries.firstSilent; got == nil || got.Broker != 1 {
+		t.Errorf("got %v, want the timeout of broker 1", got)
 	}
 }
 
