@@ -109,12 +109,6 @@ func controllerRemedy(err error) string {
 	return ""
 }
 
-// isNotController reports whether a broker rejected a whole request because only the controller can process it.
-func isNotController(err error) bool {
-	rejected, ok := errors.AsType[*Error](err)
-	return ok && rejected.Code == kerr.NotController.Code
-}
-
 // metadataTopic is where KRaft controllers keep the metadata. Its leader is the active controller.
 const metadataTopic = "__cluster_metadata"
 

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -35,7 +36,8 @@ func TestSilentControllerIsNamed(t *testing.T) {
 
 			err := send(testContext(t), client)
 			failed, ok := errors.AsType[*BrokerError](err)
-			if !ok || failed.Timeout == 0 || int(failed.Broker) != recorder.RequestsOf(key.Int16())[0].Broker || !strings.Contains(Remedy(err), "only slow") {
+			sent := recorder.RequestsOf(key.Int16())
+			if !ok || len(sent) == 0 || int(failed.Broker) != sent[0].Broker || !strings.Contains(Remedy(err), "only slow") {
 				t.Errorf("got %v:\n%s", err, recorder)
 			}
 		})
@@ -52,10 +54,31 @@ func silentController(key kmsg.Key) func(testbed.Request) testbed.Verdict {
 		if !wasAsked.Swap(true) {
 			return testbed.NoAnswer()
 		}
-		return testbed.ByMode(testbed.EditAnswer(func(r kmsg.Response) {
-			for depth := range 2 {
-				testbed.SetCode(r, depth, kerr.NotController.Code, "")
-			}
-		}), testbed.Forward())
+
+		refusal := testbed.Rejection(q.Body, 1, kerr.NotController.Code, "")
+		if refusal == nil {
+			refusal = q.Body.ResponseKind()
+			testbed.SetCode(refusal, 0, kerr.NotController.Code, "")
+		}
+		return testbed.ByMode(testbed.Answer(refusal), testbed.Forward())
+	}
+}
+
+func TestMissedControllerHidesNoOutcomeAndNoRetry(t *testing.T) {
+	w := writer[int, []error]{errorOf: func(_, i int, errs []error) error { return errs[i] }}
+	refused := &Error{Code: kerr.NotController.Code}
+	noTime, muchTime := &transport.Backoff{}, transport.New(transport.Options{RequestTimeout: time.Hour}).NewBackoff()
+	for name, c := range map[string]struct {
+		backoff *transport.Backoff
+		errs    []error
+		want    bool
+	}{
+		"all are refused":      {noTime, []error{refused, refused}, true},
+		"one was made":         {noTime, []error{refused, nil}, false},
+		"time for another try": {muchTime, []error{refused, refused}, false},
+	} {
+		if got := w.missedController(newPart([]int{1, 2}, c.backoff), c.errs); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
 	}
 }

@@ -115,7 +115,7 @@ func sendToController[Response any](
 ) (response Response, err error) {
 	request := transport.Request[Response]{
 		Message: message, To: transport.ToController, Entities: entities,
-		Misdirected: func(r Response) bool { return isNotController(check(r)) },
+		Misdirected: func(r Response) bool { return hasCode(check(r), sarama.ErrNotController) },
 	}
 	c.repeat(ctx, func() bool {
 		response, err = transport.Send(ctx, c.transport, request)

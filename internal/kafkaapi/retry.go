@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
@@ -75,14 +76,19 @@ func (w writer[T, Response]) run(ctx context.Context, items []T) []error {
 	all := newPart(items, w.client.transport.NewBackoff())
 	var r transport.Request[Response]
 	for parts := []part[T]{all}; len(parts) > 0; {
-		todo := parts[0].items()
-		r = w.request(todo)
-		r.Misdirected = func(response Response) bool { return isNotController(w.errorOf(todo[0], 0, response)) }
+		r = w.request(parts[0].items())
+		r.Misdirected = func(response Response) bool { return w.missedController(parts[0], response) }
 		response, err := transport.Send(ctx, w.client.transport, r)
 		parts = append(w.retry(ctx, parts[0], r, response, err), parts[1:]...)
 	}
 	w.readBackFailed(ctx, r, all.changes)
 	return convert(all.changes, func(c *change[T]) error { return c.err })
+}
+
+// missedController reports whether the last try of all changes went to a broker that is not the controller.
+func (w writer[T, Response]) missedController(p part[T], response Response) bool {
+	isOther := func(err error) bool { return !hasCode(err, sarama.ErrNotController) }
+	return !p.backoff.Left() && !slices.ContainsFunc(w.errors(p.items(), response), isOther)
 }
 
 // readBackFailed reads back the changes that failed although an earlier try may have made them. It does
