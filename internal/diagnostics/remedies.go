@@ -82,6 +82,14 @@ func IsNotValidated(err error) bool {
 	return errors.Is(err, kafkaapi.ErrNotValidated) || errors.Is(err, kafkaapi.ErrNotAuthorized)
 }
 
+// ValidationSummary returns the summary of a failed validation. Without a response, Kafka has rejected nothing.
+func ValidationSummary(object string, err error) string {
+	if errors.Is(err, kafkaapi.ErrBrokerUnavailable) || errors.Is(err, kafkaapi.ErrConnect) || Interruption(err) != "" {
+		return "Cannot validate " + object
+	}
+	return "Kafka rejected " + object
+}
+
 // Interruption returns the text for a call that was interrupted or timed out, empty for other errors.
 func Interruption(err error) string {
 	switch {

@@ -12,6 +12,19 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
+func TestNoResponseIsNoRejection(t *testing.T) {
+	for err, want := range map[error]string{
+		&kafkaapi.Error{CodeName: "POLICY_VIOLATION"}: "Kafka rejected it",
+		&kafkaapi.BrokerError{Broker: 1}:              "Cannot validate it",
+		kafkaapi.ErrConnect:                           "Cannot validate it",
+		context.Canceled:                              "Cannot validate it",
+	} {
+		if got := ValidationSummary("it", fmt.Errorf("wrapped: %w", err)); got != want {
+			t.Errorf("%v: got %q, want %q", err, got, want)
+		}
+	}
+}
+
 func TestRemedy(t *testing.T) {
 	for _, c := range []struct {
 		err  error

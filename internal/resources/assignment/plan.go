@@ -262,7 +262,7 @@ func (p *operation) reportValidation(ctx context.Context, err error) {
 		p.diags.Append(p.run.NotValidated("new partitions", kafkaapi.Topic(p.Topic), err)...)
 		return
 	}
-	at, summary := p.partitionsPath(), fmt.Sprintf("Kafka rejected new partitions of topic %q", p.Topic)
+	at, summary := p.partitionsPath(), diagnostics.ValidationSummary(fmt.Sprintf("new partitions of topic %q", p.Topic), err)
 	var rejected *kafkaapi.Error
 	if p.run.PlanValidation == runstate.ValidationWarn && errors.As(err, &rejected) {
 		p.diags.AddAttributeWarning(at, summary, explain(err))

@@ -121,7 +121,7 @@ func rejectionSummary(name string, err error) string {
 	if away, ok := errors.AsType[*kafkaapi.BrokersAwayError](err); ok && !away.IsRejection() {
 		return fmt.Sprintf("Kafka cannot start all partitions of the planned topic %q", name)
 	}
-	return fmt.Sprintf("Kafka rejected the planned topic %q", name)
+	return diagnostics.ValidationSummary(fmt.Sprintf("the planned topic %q", name), err)
 }
 
 // standInName returns an unused name for the validation of a replacement, because Kafka rejects the name of a topic
