@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -27,6 +28,10 @@ func TestSilentControllerIsNamed(t *testing.T) {
 		},
 		kmsg.CreatePartitions: func(ctx context.Context, c *Client) error {
 			return c.AddPartitions(ctx, NewPartitions{Topic: "orders", Count: 2}, true)
+		},
+		kmsg.ElectLeaders: func(ctx context.Context, c *Client) error {
+			_, err := c.ElectPreferredLeaders(ctx, TopicPartitions{"orders": {0, 1}})
+			return err
 		},
 	} {
 		t.Run(key.Name(), func(t *testing.T) {
@@ -55,7 +60,11 @@ func silentController(key kmsg.Key) func(testbed.Request) testbed.Verdict {
 			return testbed.NoAnswer()
 		}
 
-		refusal := testbed.Rejection(q.Body, 1, kerr.NotController.Code, "")
+		depth := 1
+		if key == kmsg.ElectLeaders {
+			depth = 2
+		}
+		refusal := testbed.Rejection(q.Body, depth, kerr.NotController.Code, "")
 		if refusal == nil {
 			refusal = q.Body.ResponseKind()
 			testbed.SetCode(refusal, 0, kerr.NotController.Code, "")
@@ -79,6 +88,19 @@ func TestMissedControllerHidesNoOutcomeAndNoRetry(t *testing.T) {
 	} {
 		if got := w.missedController(newPart([]int{1, 2}, c.backoff), c.errs); got != c.want {
 			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
+
+func TestElectionMissedTheControllerOnlyIfAllPartitionsSaySo(t *testing.T) {
+	for second, want := range map[sarama.KError]bool{sarama.ErrNotController: true, sarama.ErrNoError: false} {
+		err := wholeElectionError(&sarama.ElectLeadersResponse{
+			ReplicaElectionResults: map[string]map[int32]*sarama.PartitionResult{
+				"orders": {0: {ErrorCode: sarama.ErrNotController}, 1: {ErrorCode: second}},
+			},
+		})
+		if hasCode(err, sarama.ErrNotController) != want {
+			t.Errorf("second partition with code %d: got %v", second, err)
 		}
 	}
 }

@@ -248,9 +248,7 @@ func (c *Client) ElectPreferredLeaders(ctx context.Context, of TopicPartitions) 
 	}
 	message := electLeadersMessage(&sarama.ElectLeadersRequest{Type: sarama.PreferredElection, TopicPartitions: of})
 	// Electing again changes nothing, so the request is repeated like a read if its response is lost.
-	response, err := sendToController(ctx, c, message, len(of), func(r *sarama.ElectLeadersResponse) error {
-		return outcome(opElectLeaders, Entity{}, true, r.ErrorCode, nil)
-	})
+	response, err := sendToController(ctx, c, message, len(of), wholeElectionError)
 	if err != nil {
 		return nil, err
 	}
@@ -266,6 +264,23 @@ func (c *Client) AwaitPreferredLeaders(ctx context.Context, of TopicPartitions) 
 		}
 		return errors.Is(d.Err, ErrUnknownTopic) || d.Err == nil && !slices.ContainsFunc(d.Partitions, isPending)
 	})
+}
+
+// wholeElectionError returns the error of the whole request. With ZooKeeper, a broker that is not the controller
+// reports that for each partition instead.
+func wholeElectionError(response *sarama.ElectLeadersResponse) error {
+	var codes []sarama.KError
+	for _, partitions := range response.ReplicaElectionResults {
+		for _, p := range partitions {
+			codes = append(codes, p.ErrorCode)
+		}
+	}
+
+	code := response.ErrorCode
+	if slices.Equal(slices.Compact(codes), []sarama.KError{sarama.ErrNotController}) {
+		code = sarama.ErrNotController
+	}
+	return outcome(opElectLeaders, Entity{}, true, code, nil)
 }
 
 func electionErrors(response *sarama.ElectLeadersResponse) map[string]map[int32]error {

@@ -124,6 +124,7 @@ var reactions = []struct {
 		{"INVALID_REQUEST UNSUPPORTED_VERSION UNKNOWN_SERVER_ERROR", fails, ""},
 	}},
 	{kmsg.ElectLeaders, 2, []reaction{
+		{"NOT_CONTROLLER", repeats, ""},
 		{"ELECTION_NOT_NEEDED", isDone, ""},
 		{"PREFERRED_LEADER_NOT_AVAILABLE ELIGIBLE_LEADERS_NOT_AVAILABLE", succeeds, "Kafka elects the preferred leader when it can."},
 		{"UNKNOWN_TOPIC_OR_PARTITION INVALID_TOPIC_EXCEPTION", succeeds, "No preferred leader"},
