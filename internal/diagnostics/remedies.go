@@ -82,9 +82,18 @@ func IsNotValidated(err error) bool {
 	return errors.Is(err, kafkaapi.ErrNotValidated) || errors.Is(err, kafkaapi.ErrNotAuthorized)
 }
 
-// ValidationSummary returns the summary of a failed validation. Without a response, Kafka has rejected nothing.
+// IsInconclusive reports whether a request failed before Kafka had judged the change: there was no response, or
+// the broker or its controller could not process the request.
+func IsInconclusive(err error) bool {
+	if answer, ok := errors.AsType[*kafkaapi.Error](err); ok && (answer.Temporary() || answer.CodeName == "UNKNOWN_SERVER_ERROR") {
+		return true
+	}
+	return errors.Is(err, kafkaapi.ErrBrokerUnavailable) || errors.Is(err, kafkaapi.ErrConnect) || Interruption(err) != ""
+}
+
+// ValidationSummary returns the summary of a failed validation.
 func ValidationSummary(object string, err error) string {
-	if errors.Is(err, kafkaapi.ErrBrokerUnavailable) || errors.Is(err, kafkaapi.ErrConnect) || Interruption(err) != "" {
+	if IsInconclusive(err) {
 		return "Cannot validate " + object
 	}
 	return "Kafka rejected " + object

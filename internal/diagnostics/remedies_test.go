@@ -14,10 +14,12 @@ import (
 
 func TestNoResponseIsNoRejection(t *testing.T) {
 	for err, want := range map[error]string{
-		&kafkaapi.Error{CodeName: "POLICY_VIOLATION"}: "Kafka rejected it",
-		&kafkaapi.BrokerError{Broker: 1}:              "Cannot validate it",
-		kafkaapi.ErrConnect:                           "Cannot validate it",
-		context.Canceled:                              "Cannot validate it",
+		&kafkaapi.Error{CodeName: "POLICY_VIOLATION"}:               "Kafka rejected it",
+		&kafkaapi.Error{Code: 7, CodeName: "REQUEST_TIMED_OUT"}:     "Cannot validate it",
+		&kafkaapi.Error{Code: -1, CodeName: "UNKNOWN_SERVER_ERROR"}: "Cannot validate it",
+		&kafkaapi.BrokerError{Broker: 1}:                            "Cannot validate it",
+		kafkaapi.ErrConnect:                                         "Cannot validate it",
+		context.Canceled:                                            "Cannot validate it",
 	} {
 		if got := ValidationSummary("it", fmt.Errorf("wrapped: %w", err)); got != want {
 			t.Errorf("%v: got %q, want %q", err, got, want)

@@ -188,11 +188,11 @@ func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary strin
 // remedy returns what to do about a topic that cannot be created. It is empty if the error says nothing about the
 // configuration.
 func (r *Resource) remedy(ctx context.Context, err error) string {
-	rejected, isOfKafka := errors.AsType[*kafkaapi.Error](err)
-	if errors.Is(err, kafkaapi.ErrBrokerUnavailable) || isOfKafka && (rejected.Temporary() || rejected.CodeName == "UNKNOWN_SERVER_ERROR") {
+	if diagnostics.IsInconclusive(err) {
 		return ""
 	}
 
+	rejected, isOfKafka := errors.AsType[*kafkaapi.Error](err)
 	_, tooFew := errors.AsType[*placement.TooFewBrokersError](err)
 	if tooFew || isOfKafka && rejected.CodeName == "INVALID_REPLICATION_FACTOR" {
 		if _, complete, _ := r.run.Kafka.CachedBrokers(ctx); !complete {
