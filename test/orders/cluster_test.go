@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package orders_test
+
+import (
+	"net/netip"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+)
+
+// cluster accepts each write, and shows it only when the test says so. It deletes no record.
+type cluster struct {
+	addresses []string
+	topics    []topic
+	accepted  chan values
+
+	mu    sync.Mutex
+	shown [liveBrokers]world
+}
+
+func startCluster(t *testing.T, s *scenario) *cluster {
+	fake, err := kfake.NewCluster(kfake.NumBrokers(liveBrokers))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(fake.Close)
+
+	c := &cluster{addresses: fake.ListenAddrs(), topics: s.topics, accepted: make(chan values, len(s.resources))}
+	for id := range c.shown {
+		c.shown[id] = s.start
+	}
+
+	fake.Control(func(request kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		response := c.respond(fake.CurrentNode(), request)
+		return response, nil, response != nil
+	})
+	return c
+}
+
+// show makes some brokers describe a change.
+func (c *cluster) show(e acctest.Entity, change values, at func(broker int) bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	for id, w := range c.shown {
+		if at(id) {
+			c.shown[id] = w.with(e, change)
+		}
+	}
+}
+
+func allBrokers(int) bool { return true }
+
+// respond returns nil for the requests that the fake answers itself.
+func (c *cluster) respond(broker int32, request kmsg.Request) kmsg.Response {
+	switch request := request.(type) {
+	case *kmsg.MetadataRequest:
+		return c.metadata(request)
+	case *kmsg.DescribeConfigsRequest:
+		return c.describeConfigs(broker, request)
+	case *kmsg.IncrementalAlterConfigsRequest:
+		return c.alterConfigs(request)
+	case *kmsg.ListOffsetsRequest:
+		return c.listOffsets(request)
+	case *kmsg.DescribeLogDirsRequest:
+		return c.describeLogDirs(broker, request)
+	default:
+		return nil
+	}
+}
+
+func (c *cluster) indexOf(name string) int {
+	return slices.IndexFunc(c.topics, func(t topic) bool { return t.name == name })
+}
+
+func (c *cluster) metadata(request *kmsg.MetadataRequest) kmsg.Response {
+	response := request.ResponseKind().(*kmsg.MetadataResponse)
+	response.ClusterID = new("kfake")
+	for id, text := range c.addresses {
+		at := netip.MustParseAddrPort(text)
+		response.Brokers = append(response.Brokers, kmsg.MetadataResponseBroker{NodeID: int32(id), Host: at.Addr().String(), Port: int32(at.Port())})
+	}
+
+	asked := request.Topics
+	if asked == nil {
+		for _, t := range c.topics {
+			asked = append(asked, kmsg.MetadataRequestTopic{Topic: &t.name})
+		}
+	}
+
+	for _, a := range asked {
+		described := kmsg.MetadataResponseTopic{Topic: a.Topic}
+		if i := c.indexOf(*a.Topic); i < 0 {
+			described.ErrorCode = kerr.UnknownTopicOrPartition.Code
+		} else {
+			t := c.topics[i]
+			described.Partitions = []kmsg.MetadataResponseTopicPartition{{Leader: t.replicas[0], Replicas: t.replicas, ISR: t.inSync}}
+		}
+		response.Topics = append(response.Topics, described)
+	}
+	return response
+}
+
+func (c *cluster) describeConfigs(broker int32, request *kmsg.DescribeConfigsRequest) kmsg.Response {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	response := request.ResponseKind().(*kmsg.DescribeConfigsResponse)
+	for _, asked := range request.Resources {
+		e := acctest.Entity{Type: asked.ResourceType, Name: asked.ResourceName}
+		described := kmsg.DescribeConfigsResponseResource{ResourceType: e.Type, ResourceName: e.Name}
+
+		for _, config := range configs {
+			all := c.synonyms(broker, e, config)
+			if len(all) == 0 || len(asked.ConfigNames) > 0 && !slices.Contains(asked.ConfigNames, config.nameAt(e)) {
+				continue
+			}
+
+			entry := kmsg.DescribeConfigsResponseResourceConfig{Name: config.nameAt(e), Value: all[0].Value, Source: all[0].Source, ConfigType: config.kind}
+			if request.IncludeSynonyms {
+				entry.ConfigSynonyms = all
+			}
+			described.Configs = append(described.Configs, entry)
+		}
+		response.Resources = append(response.Resources, described)
+	}
+	return response
+}
+
+type synonym = kmsg.DescribeConfigsResponseResourceConfigConfigSynonym
+
+// synonyms returns the values of an entity and of the levels below it. The cluster default has only its own.
+func (c *cluster) synonyms(broker int32, e acctest.Entity, config *config) (all []synonym) {
+	levels := []acctest.Entity{acctest.Topic(e.Name), acctest.Broker(int(broker)), acctest.ClusterDefault}
+	for _, level := range levels[slices.Index(levels, e):] {
+		if value, isSet := c.shown[broker][level][config]; isSet {
+			all = append(all, synonym{Name: config.nameAt(level), Value: &value, Source: level.Source()})
+		}
+	}
+
+	if e == acctest.ClusterDefault {
+		return all
+	}
+	return append(all, synonym{Name: config.ofBroker, Value: &config.static, Source: kmsg.ConfigSourceDefaultConfig})
+}
+
+func (c *cluster) alterConfigs(request *kmsg.IncrementalAlterConfigsRequest) kmsg.Response {
+	response := request.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
+	for _, asked := range request.Resources {
+		e, change := acctest.Entity{Type: asked.ResourceType, Name: asked.ResourceName}, values{}
+		for _, entry := range asked.Configs {
+			changed := configs[slices.IndexFunc(configs, func(c *config) bool { return c.nameAt(e) == entry.Name })]
+			change[changed] = ""
+			if entry.Op == kmsg.IncrementalAlterConfigOpSet {
+				change[changed] = *entry.Value
+			}
+		}
+
+		c.accepted <- change
+		response.Resources = append(response.Resources, kmsg.IncrementalAlterConfigsResponseResource{ResourceType: e.Type, ResourceName: e.Name})
+	}
+	return response
+}
+
+func (c *cluster) listOffsets(request *kmsg.ListOffsetsRequest) kmsg.Response {
+	const latest, newest = -1, -3
+
+	response := request.ResponseKind().(*kmsg.ListOffsetsResponse)
+	for _, asked := range request.Topics {
+		oldest := time.Now().Add(-c.topics[c.indexOf(asked.Topic)].oldest).UnixMilli()
+		found := kmsg.ListOffsetsResponseTopicPartition{Timestamp: time.Now().UnixMilli()}
+
+		switch from := asked.Partitions[0].Timestamp; {
+		case from == latest:
+			found.Offset = records
+		case from == newest:
+			found.Offset = records - 1
+		case from > oldest:
+			found.Offset = records / 2
+		default:
+			found.Timestamp = oldest
+		}
+		response.Topics = append(response.Topics,
+			kmsg.ListOffsetsResponseTopic{Topic: asked.Topic, Partitions: []kmsg.ListOffsetsResponseTopicPartition{found}})
+	}
+	return response
+}
+
+func (c *cluster) describeLogDirs(broker int32, request *kmsg.DescribeLogDirsRequest) kmsg.Response {
+	dir := kmsg.DescribeLogDirsResponseDir{Dir: "/data"}
+	for _, t := range c.topics {
+		if slices.Contains(t.replicas, broker) {
+			sizes := []kmsg.DescribeLogDirsResponseDirTopicPartition{{Size: t.bytes()}}
+			dir.Topics = append(dir.Topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: t.name, Partitions: sizes})
+		}
+	}
+
+	response := request.ResponseKind().(*kmsg.DescribeLogDirsResponse)
+	response.Dirs = append(response.Dirs, dir)
+	return response
+}

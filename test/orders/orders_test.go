@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package orders_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"testing"
+)
+
+// eachSeed runs SIMULATION_RUNS seeds, beginning with SIMULATION_SEED. try counts the cases that the test is there for.
+func eachSeed(t *testing.T, cases string, try func(*testing.T, *scenario) int64) {
+	const usualRuns = 60
+	first, firstErr := strconv.ParseUint(cmp.Or(os.Getenv("SIMULATION_SEED"), "1"), 10, 64)
+	runs, runsErr := strconv.ParseUint(cmp.Or(os.Getenv("SIMULATION_RUNS"), strconv.Itoa(usualRuns)), 10, 64)
+	if err := errors.Join(firstErr, runsErr); err != nil {
+		t.Fatal(err)
+	}
+
+	var count atomic.Int64
+	t.Cleanup(func() {
+		t.Logf("%d seeds had %d %s", runs, count.Load(), cases)
+		if runs >= usualRuns && count.Load() == 0 {
+			t.Fail()
+		}
+	})
+
+	for seed := first; seed < first+runs; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			count.Add(try(t, newScenario(seed)))
+		})
+	}
+}
+
+func TestApprovedApplyPasses(t *testing.T) {
+	eachSeed(t, "writes beside one in progress", func(t *testing.T, s *scenario) (beside int64) {
+		if s.oneIn(5) {
+			s.topics[0].replicas = append(s.topics[0].replicas, downBroker)
+		}
+
+		r := newRun(t, s)
+		r.approve()
+
+		walk := r.tf.ApplyWalk()
+		defer r.finish(allWrites)
+		for _, res := range shuffled(s, s.resources) {
+			isWritten, errs := r.begin(walk, res)
+			errs.NoErrors(t)
+			if isWritten && len(r.inProgress) > 1 {
+				beside++
+			}
+		}
+		return beside
+	})
+}
+
+// The apply has no entry of accept_risks, so each harm of a write that it judges must stop that write.
+func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
+	eachSeed(t, "stops", func(t *testing.T, s *scenario) (stops int64) {
+		for _, res := range s.resources {
+			res.isUnnamed = res.from == nil && s.oneIn(2)
+		}
+
+		r := newRun(t, s)
+		r.tf.Provider["accept_risks"] = []string{"*:*"}
+		r.plan().NoErrors(t)
+		delete(r.tf.Provider, "accept_risks")
+
+		for _, res := range s.resources {
+			if s.oneIn(3) {
+				r.changeOutside(res.entity)
+			}
+		}
+
+		walk := r.tf.ApplyWalk()
+		defer r.finish(allWrites)
+		for _, res := range shuffled(s, s.resources) {
+			found := r.unreviewedHarms(res)
+
+			switch isWritten, errs := r.begin(walk, res); {
+			case isWritten && len(found) > 0:
+				t.Fatalf("The write was not stopped for %q", found)
+			case isWritten && s.oneIn(6):
+				r.changeOutside(res.entity)
+			case len(found) == 0:
+				errs.NoErrors(t)
+			case len(errs) > 0:
+				errs.Expect(t, "Nothing was written for this resource", "Risk: ")
+				stops++
+			}
+		}
+		return stops
+	})
+}
+
+// unreviewedHarms returns the harms that a resource would do both to the present values and to those without the apply.
+// The part of an update or a destroy that replaces values of the state is approved, and counts as made.
+func (r *run) unreviewedHarms(res *resource) []string {
+	e := res.entity
+	change, approved := difference(r.now[e], res.to), values{}
+	if res.from != nil {
+		change = difference(res.from, res.to)
+		approved = maps.Clone(change)
+		maps.DeleteFunc(approved, func(c *config, _ string) bool { return r.now[e][c] != res.from[c] })
+	}
+
+	result := r.now.with(e, change)
+	toFormer := harms(r.topics, r.without.with(e, approved), result)
+	return slices.DeleteFunc(harms(r.topics, r.now.with(e, approved), result), func(harm string) bool { return !slices.Contains(toFormer, harm) })
+}

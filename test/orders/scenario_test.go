@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package orders_test
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+)
+
+// config is a config that topics inherit.
+type config struct {
+	ofTopic, ofBroker string
+	kind              kmsg.ConfigType
+	static            string
+	choices           []string
+}
+
+const day = 24 * time.Hour
+
+func days(n int64) string { return strconv.FormatInt(n*day.Milliseconds(), 10) }
+
+var (
+	retentionMs    = &config{"retention.ms", "log.retention.ms", kmsg.ConfigTypeLong, days(7), []string{days(1), days(7), days(14), days(30), "-1"}}
+	retentionBytes = &config{"retention.bytes", "log.retention.bytes", kmsg.ConfigTypeLong, "-1", []string{"1000", "5000000", "-1"}}
+	policy         = &config{"cleanup.policy", "log.cleanup.policy", kmsg.ConfigTypeList, "delete", []string{"delete", "compact", "compact,delete"}}
+	compactionLag  = &config{"min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms", kmsg.ConfigTypeLong, "0", []string{"0", days(5), days(60)}}
+	maxBytes       = &config{"max.message.bytes", "message.max.bytes", kmsg.ConfigTypeInt, "1048588", []string{"1000", "50000", "1048588", "5000000"}}
+	minInSync      = &config{"min.insync.replicas", "min.insync.replicas", kmsg.ConfigTypeInt, "1", []string{"1", "2", "3"}}
+
+	configs = []*config{retentionMs, retentionBytes, policy, compactionLag, maxBytes, minInSync}
+)
+
+func (c *config) String() string { return c.ofTopic }
+
+func (c *config) nameAt(e acctest.Entity) string {
+	if isTopic(e) {
+		return c.ofTopic
+	}
+	return c.ofBroker
+}
+
+func isTopic(e acctest.Entity) bool { return e.Type == kmsg.ConfigResourceTypeTopic }
+
+const (
+	// The IDs below liveBrokers answer.
+	liveBrokers, downBroker = 3, 3
+	records                 = 20
+)
+
+// topic has one partition. Half of its records are new, and the others are the oldest.
+type topic struct {
+	name             string
+	replicas, inSync []int32
+	oldest           time.Duration
+	recordBytes      int64
+}
+
+func (t topic) bytes() int64 { return records * t.recordBytes }
+
+// resource goes from one configuration to another. Each is nil if there is none.
+type resource struct {
+	entity   acctest.Entity
+	from, to values
+	// isUnnamed says that the plan does not know the entity.
+	isUnnamed bool
+
+	state *acctest.Resource
+	plan  *acctest.Plan
+}
+
+func (r *resource) String() string {
+	switch {
+	case r.from == nil:
+		return fmt.Sprintf("create of %s with %v", r.entity, r.to)
+	case r.to == nil:
+		return fmt.Sprintf("destroy of %s with %v", r.entity, r.from)
+	default:
+		return fmt.Sprintf("update of %s from %v to %v", r.entity, r.from, r.to)
+	}
+}
+
+func (r *resource) typeName() string {
+	if isTopic(r.entity) {
+		return "kafka_topic_config"
+	}
+	return "kafka_broker_config"
+}
+
+// block returns the configuration with some values.
+func (r *resource) block(declared values, isUnnamed bool) acctest.Values {
+	if declared == nil {
+		return nil
+	}
+
+	named := map[string]string{}
+	for c, value := range declared {
+		named[c.nameAt(r.entity)] = value
+	}
+	block := acctest.Values{"config": named}
+
+	switch id, _ := strconv.Atoi(r.entity.Name); {
+	case r.entity == acctest.ClusterDefault:
+		return block.With("cluster_default", true)
+	case isTopic(r.entity) && isUnnamed:
+		return block.With("topic", acctest.Unknown)
+	case isTopic(r.entity):
+		return block.With("topic", r.entity.Name)
+	case isUnnamed:
+		return block.With("broker_id", acctest.Unknown)
+	default:
+		return block.With("broker_id", id)
+	}
+}
+
+// scenario is a cluster with the changes of one plan.
+type scenario struct {
+	*rand.Rand
+	// used are the configs that get values. They are few, so that the changes meet.
+	used      []*config
+	topics    []topic
+	start     world
+	resources []*resource
+}
+
+func pick[T any](s *scenario, choices ...T) T { return choices[s.IntN(len(choices))] }
+
+func shuffled[T any](s *scenario, all []T) []T {
+	all = slices.Clone(all)
+	s.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all
+}
+
+func (s *scenario) oneIn(n int) bool { return s.IntN(n) == 0 }
+
+func newScenario(seed uint64) *scenario {
+	s := &scenario{Rand: rand.New(rand.NewPCG(seed, 0)), start: world{}}
+	s.used = pick(s, [][]*config{
+		{retentionMs}, {maxBytes}, {minInSync}, {retentionMs, retentionBytes}, {retentionMs, policy}, {policy, compactionLag}, configs,
+	}...)
+
+	for _, name := range []string{"orders", "events"} {
+		t := topic{name: name, oldest: pick(s, time.Hour, 3*day, 10*day, 40*day), recordBytes: pick[int64](s, 100, 100_000, 2_000_000)}
+		t.replicas = shuffled(s, []int32{0, 1, 2})[:1+s.IntN(liveBrokers)]
+		t.inSync = t.replicas[:1+s.IntN(len(t.replicas))]
+		s.topics = append(s.topics, t)
+		s.addEntity(acctest.Topic(name))
+	}
+	for id := range liveBrokers {
+		s.addEntity(acctest.Broker(id))
+	}
+	s.addEntity(acctest.ClusterDefault)
+	return s
+}
+
+// addEntity gives an entity its configs, and no resource, a create, an update, a destroy or a rename.
+func (s *scenario) addEntity(e acctest.Entity) {
+	from := s.changed(nil)
+	to := s.changed(from)
+	s.start[e] = from
+
+	create, update, destroy := &resource{entity: e, to: to}, &resource{entity: e, from: from, to: to}, &resource{entity: e, from: from}
+	s.resources = append(s.resources, pick(s, [][]*resource{nil, {create}, {create}, {update}, {destroy}, {destroy, create}}...)...)
+}
+
+// changed returns values of which some are set, some are reset and some stay.
+func (s *scenario) changed(from values) values {
+	to := values{}
+	maps.Copy(to, from)
+	for _, c := range s.used {
+		if s.oneIn(2) {
+			to[c] = pick(s, c.choices...)
+		} else if s.oneIn(2) {
+			delete(to, c)
+		}
+	}
+	return to
+}
