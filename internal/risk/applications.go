@@ -101,7 +101,9 @@ func MayBeOfConnect(topic string) bool { return storageTopic.MatchString(topic) 
 // EndsPureCompaction reports whether a topic that had only "compact" gets another policy.
 func (c ConfigChange) EndsPureCompaction() bool {
 	isPure := func(policy string) bool { return slices.Equal(itemsOf(policy), []string{"compact"}) }
-	return isPure(c.was(cleanupPolicy)) && c.will(cleanupPolicy) != Unknown && !isPure(c.will(cleanupPolicy))
+	return c.holds(func(c ConfigChange) bool {
+		return isPure(c.was(cleanupPolicy)) && c.will(cleanupPolicy) != Unknown && !isPure(c.will(cleanupPolicy))
+	})
 }
 
 // ConnectOutage judges a topic of which MayBeOfConnect and EndsPureCompaction hold. workers has the groups of Connect

@@ -4,6 +4,7 @@ package risk
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -40,6 +41,8 @@ type ConfigChange struct {
 	Hidden []string
 	// dialect is that of the Inheritance.
 	dialect ConfigDialect
+	// now and result are the values right before and after a write, if earlier writes of its apply add up with it.
+	now, result Values
 
 	// Replication is needed if RaisesMinInSync says so.
 	Replication Replication
@@ -50,6 +53,12 @@ type ConfigChange struct {
 	Address string
 	// listener is set by forListener.
 	listener listener
+}
+
+// SetRunning replaces present values with those that a broker really uses.
+func (c ConfigChange) SetRunning(running Values) {
+	maps.Copy(c.Was, running)
+	maps.Copy(c.fromNow().Was, running)
 }
 
 // name returns the name that a config of the table has in this change.
@@ -75,6 +84,7 @@ func (c ConfigChange) changes(key string) bool {
 
 // difference returns the change of a config for people: "retention.ms: 7 days -> 1 day".
 func (c ConfigChange) difference(key string) string {
+	c = c.fromNow()
 	was, will := readable(key, c.was(key)), readable(key, c.will(key))
 	if was == will { // sizes are rounded
 		was, will = c.was(key), c.will(key)

@@ -175,14 +175,14 @@ func (c ConfigChange) Effects(name Name) []Effect {
 		if rule.risk != name || !slices.ContainsFunc(rule.keys, c.changes) {
 			continue
 		}
-		effect, applies := rule.judge(c)
+		effect, applies := c.effectOf(rule)
 		if !applies {
 			continue
 		}
 
 		var differences []string
 		for _, key := range rule.keys {
-			if c.changes(key) && !c.isBesideThePolicy(rule, key) {
+			if shown := c.fromNow(); shown.changes(key) && !shown.isBesideThePolicy(rule, key) {
 				differences = append(differences, c.difference(key))
 			}
 		}

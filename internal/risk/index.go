@@ -90,7 +90,7 @@ func (c ConfigChange) outgrownIndex(largest Partition) []Effect {
 	active := min(largest.Bytes, number(c.was(segmentBytes)))
 	stored := indexOf(active, interval)
 	full := indexOf(max(active, number(c.will(segmentBytes))), min(interval, defaultIndexInterval))
-	if !c.lowersIndex() || full <= limit {
+	if !c.holds(ConfigChange.lowersIndex) || full <= limit {
 		return nil
 	}
 

@@ -57,6 +57,12 @@ func (l Layers) After(e Edit) Layers {
 	return l
 }
 
+// IsIgnoredOnBroker reports whether a config has no effect if it is set on the broker that has these values. The
+// controller elects leaders, and never reads the configs of a node that is only a broker.
+func IsIgnoredOnBroker(key string, broker Values) bool {
+	return key == uncleanElection && broker["process.roles"] == "broker"
+}
+
 // LayerKeys returns the configs of a topic that any rule reads.
 func LayerKeys() []string { return slices.Clone(layerKeys) }
 
@@ -88,7 +94,7 @@ func (e Edit) Keys() []string { return append(slices.Sorted(maps.Keys(e.Set)), e
 
 // Same reports whether two edits have the same result.
 func (e Edit) Same(other Edit) bool {
-	return e.Level == other.Level && e.Broker == other.Broker && maps.Equal(e.Set, other.Set) && slices.Equal(e.Reset, other.Reset)
+	return e.IsAt(other) && maps.Equal(e.Set, other.Set) && slices.Equal(e.Reset, other.Reset)
 }
 
 func (e Edit) reaches(broker int32) bool { return e.Level != BrokerLevel || e.Broker == broker }
@@ -127,6 +133,8 @@ type Inheritance struct {
 	// Planned is the edit to judge, and Others are the earlier ones.
 	Planned Edit
 	Others  []Edit
+	// made has the earlier writes of an apply. See Before.
+	made []Edit
 }
 
 // AddDownBroker adds a broker that does not answer. It has the values of another one, but those that the edit uncovers
@@ -182,9 +190,14 @@ func (c Inheritance) change(broker int32, edits []Edit) ConfigChange {
 
 // TopicChanges returns the values of the topic before and after the planned edit, at each of its brokers.
 func (c Inheritance) TopicChanges() []ConfigChange {
+	edits := []Edit{c.Planned}
+	if c.followsWrites() {
+		edits = c.allEdits()
+	}
+
 	var changes []ConfigChange
 	for _, id := range c.brokerIDs() {
-		changes = append(changes, c.view(id, []Edit{c.Planned}, layerKeys, false))
+		changes = append(changes, c.view(id, edits, layerKeys, false))
 	}
 	return changes
 }
@@ -195,7 +208,7 @@ func (c Inheritance) BrokerChange(broker int32, edits ...Edit) ConfigChange {
 	for _, values := range c.Brokers[broker] {
 		keys = slices.AppendSeq(keys, maps.Keys(values))
 	}
-	for _, e := range edits {
+	for _, e := range slices.Concat(edits, c.made) {
 		keys = slices.AppendSeq(keys, maps.Keys(e.Set))
 	}
 	return c.view(broker, edits, keys, true)
@@ -220,6 +233,12 @@ func (c Inheritance) view(broker int32, edits []Edit, keys []string, ofBroker bo
 			change.Hidden = append(change.Hidden, name)
 		}
 	}
+
+	if c.followsWrites() {
+		asPlan := c
+		asPlan.made = nil
+		change.now, change.result = asPlan.view(broker, c.made, keys, ofBroker).Will, asPlan.view(broker, c.allEdits(), keys, ofBroker).Will
+	}
 	return change
 }
 
@@ -228,6 +247,10 @@ func (c Inheritance) view(broker int32, edits []Edit, keys []string, ofBroker bo
 func added[T Effect | loweredLimit](
 	c Inheritance, broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
 ) iter.Seq2[[]Edit, T] {
+	if c.followsWrites() {
+		return inResult(c, broker, judge, isWithin)
+	}
+
 	return func(yield func([]Edit, T) bool) {
 		if !c.Planned.reaches(broker) {
 			return
@@ -251,6 +274,24 @@ func added[T Effect | loweredLimit](
 				if !isKnown && !yield(edits, found) {
 					return
 				}
+			}
+		}
+	}
+}
+
+// inResult is added for a write of an apply, which has one result. It returns each harm with the edits that it needs,
+// because these decide whether the plan has named the topic or a broker in the ID of the risk.
+func inResult[T Effect | loweredLimit](
+	c Inheritance, broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
+) iter.Seq2[[]Edit, T] {
+	return func(yield func([]Edit, T) bool) {
+		all := combinations(c.Others, broker)
+		for _, found := range judge(with(all[len(all)-1], c.Planned)) {
+			needed := slices.IndexFunc(all, func(others []Edit) bool {
+				return slices.ContainsFunc(judge(with(others, c.Planned)), func(other T) bool { return isWithin(found, other) })
+			})
+			if !yield(with(all[needed], c.Planned), found) {
+				return
 			}
 		}
 	}

@@ -43,8 +43,9 @@ func TopicOutage(topic string, c ConfigChange) []Finding {
 func (c Inheritance) Outage(r Replication) []Finding {
 	var effects []Effect
 	if c.Planned.Level == TopicLevel && c.Planned.Changes(MinInSync) {
+		r = c.AtRisk(r)
 		change := c.WithMinimums(c.view(c.brokerIDs()[0], []Edit{c.Planned}, []string{MinInSync}, false), r.Partitions)
-		change.Replication = r
+		change.Replication, change.now = r, nil // AtRisk has compared the result at each leader
 		effects = change.Effects(Outage)
 	}
 

@@ -111,11 +111,8 @@ func (c ConfigChange) loweredLimits() []loweredLimit {
 
 	var lowered []loweredLimit
 	for i, rule := range limitRules {
-		was, _ := configset.Integer(c.was(rule.key))
-		will, isNumber := configset.Integer(c.will(rule.key))
-		isIgnored := rule.key != maxMessageBytes && !checksTimestamps(c)
-
-		if isNumber && will < was && will >= rule.floor.works && !isIgnored {
+		if c.holds(rule.isLowered) {
+			will, _ := configset.Integer(c.will(rule.key))
 			value := limit{
 				value: will, segmentBytes: segment,
 				isRecompressed: Recompresses(c.was(Compression)), isCompacted: mayInclude(c.was(cleanupPolicy), "compact"),
@@ -124,6 +121,14 @@ func (c ConfigChange) loweredLimits() []loweredLimit {
 		}
 	}
 	return lowered
+}
+
+func (rule limitRule) isLowered(c ConfigChange) bool {
+	was, _ := configset.Integer(c.was(rule.key))
+	will, isNumber := configset.Integer(c.will(rule.key))
+	isIgnored := rule.key != maxMessageBytes && !checksTimestamps(c)
+
+	return isNumber && will < was && will >= rule.floor.works && !isIgnored
 }
 
 // Compression is the config with the codec in which brokers store batches.

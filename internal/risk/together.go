@@ -42,13 +42,24 @@ func (c Inheritance) Replicas(change ReplicaChange, capped bool) []Finding {
 // Together judges the planned edit of min.insync.replicas together with the earlier edits, and with the earlier
 // changes of replicas. The risk is that of the topic, whichever resource is planned last.
 func (c Inheritance) Together(replication Replication, changes []ReplicaChange) []Finding {
-	findings := c.tooFewTogether(replication)
+	findings := c.tooFewTogether(c.AtRisk(replication))
 	for _, change := range changes {
 		without, _ := c.highestMinimum(change, c.Others)
-		highest, by := c.highestMinimum(change, with(c.Others, c.Planned))
+		highest, by := c.highestMinimum(change, c.allEdits())
+		if c.followsWrites() {
+			without, highest = c.minimumsOfWrite(change)
+		}
 		findings = append(findings, change.raised(without, highest, by, replication.Capped)...)
 	}
 	return findings
+}
+
+// minimumsOfWrite returns the higher one of the minimums with and without the earlier writes, and that of the result.
+func (c Inheritance) minimumsOfWrite(change ReplicaChange) (from, to int64) {
+	former, _ := c.highestMinimum(change, nil)
+	present, _ := c.Now().highestMinimum(change, nil)
+	to, _ = c.Now().highestMinimum(change, []Edit{c.Planned})
+	return max(former, present), to
 }
 
 func (c Inheritance) minimum(broker int32, edits []Edit) int64 {
@@ -126,8 +137,8 @@ func (c Inheritance) tooFewTogether(r Replication) []Finding {
 
 		for _, others := range combinations(c.Others, p.Leader)[1:] {
 			edits := with(others, c.Planned)
-			if rejects(edits) && !rejects(nil) && needsEach(edits, rejects) {
-				return []Finding{Harm(Outage, c.Topic, tooFewSummary(c.Topic), fmt.Sprintf(
+			if object, addsUp := c.objectTogether(edits, rejects); addsUp {
+				return []Finding{Harm(Outage, object, tooFewSummary(c.Topic), fmt.Sprintf(
 					"Partition %d has %s (%d in sync). Together, the planned changes of %s raise min.insync.replicas above that. "+
 						"Kafka then rejects producers with acks=all (NOT_ENOUGH_REPLICAS). Bring enough replicas in sync first.",
 					p.Partition, display.Count(p.Replicas, "replica"), p.InSync, placesOf(edits)))}
@@ -135,6 +146,23 @@ func (c Inheritance) tooFewTogether(r Replication) []Finding {
 		}
 	}
 	return nil
+}
+
+// objectTogether returns the object of the risk if a partition rejects producers after several edits, and no other
+// check reports that.
+func (c Inheritance) objectTogether(edits []Edit, rejects func([]Edit) bool) (object string, addsUp bool) {
+	if !c.followsWrites() {
+		return c.Topic, rejects(edits) && !rejects(nil) && needsEach(edits, rejects)
+	}
+
+	// An earlier write that does the harm alone has passed while a second one hid it. A plan names its entity.
+	object = c.Topic
+	for _, e := range c.Others {
+		if e.Level == BrokerLevel && rejects([]Edit{e}) {
+			object = fmt.Sprint("broker/", e.Broker)
+		}
+	}
+	return object, rejects(edits) && !rejects([]Edit{c.Planned})
 }
 
 // needsEach reports whether a condition fails as soon as one of the edits is left out.

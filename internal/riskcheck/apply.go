@@ -23,6 +23,8 @@ type ApplyFacts struct {
 	// then judged as in the plan, whatever the apply has deleted or replaced so far.
 	Start *Facts
 
+	writes writeRecord
+
 	mu      sync.Mutex
 	recent  *Facts
 	expires time.Time

@@ -65,8 +65,9 @@ func (c *BrokerConfigs) record(f *Facts) {
 	}
 
 	c.inheritance.Dialect = f.ConfigDialect()
-	c.earlier = f.planBrokerEdit(c.inheritance.Planned)
+	c.earlier = f.planBrokerEdit(c.inheritance.Planned).forWrite(c.Written)
 	c.inheritance.Others = c.earlier.ofBrokers
+	c.inheritance = c.inheritance.Before(c.earlier.written.ofBrokers)
 }
 
 // object returns the name of the entity in accept_risks.
@@ -75,8 +76,8 @@ func (c *BrokerConfigs) object() string { return "broker/" + cmp.Or(c.Entity.Nam
 // of returns the change as one topic inherits it.
 func (c *BrokerConfigs) of(topic string, own risk.Values) risk.Inheritance {
 	one := c.inheritance
-	one.Topic, one.Own, one.Others = topic, own, c.earlier.edits(topic)
-	return one
+	one.Topic, one.Own, one.Others = topic, own, slices.Concat(c.earlier.ofTopics[topic].edits, one.Others)
+	return one.Before(c.earlier.written.ofTopics[topic])
 }
 
 // onItsBrokers leaves out the brokers that have no replica of the topic. All stay if its replicas are not known.
@@ -103,7 +104,7 @@ func (c *BrokerConfigs) forEach(topics map[string]risk.Values, judge func(risk.I
 // topicsWith returns the topics that have an earlier edit which matches, sorted.
 func (c *BrokerConfigs) topicsWith(matches func(risk.Edit) bool) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.earlier.ofTopics)), func(topic string) bool {
-		return !slices.ContainsFunc(c.earlier.ofTopics[topic].edits, matches)
+		return !slices.ContainsFunc(c.earlier.ofTopics[topic].edits, matches) && !c.earlier.hasWritten(topic, matches)
 	})
 }
 
@@ -116,6 +117,9 @@ func inheritedLoss(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Findi
 	}
 
 	loss := c.inheritance.DefaultLoss()
+	if c.Written != nil && len(c.topicsWith(func(e risk.Edit) bool { return risk.Concerns(risk.DataLoss, e.Keys()) })) > 0 {
+		loss = c.inheritance.Now().DefaultLoss() // these topics did not inherit the former values
+	}
 	if loss.Causes() == "" {
 		return nil
 	}
@@ -203,9 +207,9 @@ func brokerOutage(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Findin
 	for _, broker := range c.Brokers {
 		id, _ := broker.Entity.BrokerID()
 		changes[id] = c.inheritance.BrokerChange(id, c.inheritance.Planned)
-		maps.Copy(changes[id].Was, broker.Running)
+		changes[id].SetRunning(broker.Running)
 	}
-	replication := raisedPartitions(ctx, f, changes)
+	replication := c.raisedPartitions(ctx, f, changes)
 
 	var alone []risk.ConfigChange
 	var together []risk.Finding
@@ -240,7 +244,7 @@ func (c *BrokerConfigs) outageNotRead(err error) []risk.Finding {
 }
 
 // raisedPartitions returns the partitions that get a higher min.insync.replicas from the broker that leads them.
-func raisedPartitions(ctx context.Context, f *Facts, changes map[int32]risk.ConfigChange) risk.Replication {
+func (c *BrokerConfigs) raisedPartitions(ctx context.Context, f *Facts, changes map[int32]risk.ConfigChange) risk.Replication {
 	if !slices.ContainsFunc(slices.Collect(maps.Values(changes)), risk.ConfigChange.RaisesMinInSync) {
 		return risk.Replication{}
 	}
@@ -250,12 +254,14 @@ func raisedPartitions(ctx context.Context, f *Facts, changes map[int32]risk.Conf
 	keepsValue := func(p risk.ReplicaCount) bool { return !changes[p.Leader].RaisesMinInSync() }
 
 	for _, name := range slices.Sorted(maps.Keys(topics)) {
+		configs := c.of(name, topics[name])
 		switch topic := f.AllPartitions(ctx)[name]; {
-		case topics[name][risk.MinInSync] != "", errors.Is(topic.Err, kafkaapi.ErrUnknownTopic):
+		case configs.Own[risk.MinInSync] != "", errors.Is(topic.Err, kafkaapi.ErrUnknownTopic):
 		case topic.Err != nil:
 			replication.Unread = cmp.Or(replication.Unread, notRead(topic.Err))
 		default:
-			replication.Partitions = append(replication.Partitions, slices.DeleteFunc(replicaCounts(topic), keepsValue)...)
+			raised := risk.Replication{Partitions: slices.DeleteFunc(replicaCounts(topic), keepsValue), Capped: replication.Capped}
+			replication.Partitions = append(replication.Partitions, configs.AtRisk(raised).Partitions...)
 		}
 	}
 	return replication

@@ -30,6 +30,30 @@ type earlierChanges struct {
 	// ofBrokers has the edits of brokers and of the cluster default.
 	ofBrokers []risk.Edit
 	ofTopics  map[string]topicChanges
+	// written takes the place of all edits for a write of configs.
+	written Written
+}
+
+// forWrite returns the changes with the writes of an apply in place of the edits, because their check may still stop
+// those. Without written, it returns the changes as they are.
+func (e earlierChanges) forWrite(written *Written) earlierChanges {
+	if written == nil {
+		return e
+	}
+
+	earlier := earlierChanges{ofTopics: map[string]topicChanges{}, written: *written}
+	for topic := range written.ofTopics {
+		earlier.ofTopics[topic] = topicChanges{}
+	}
+	for topic, changes := range e.ofTopics {
+		earlier.ofTopics[topic] = topicChanges{replicas: changes.replicas}
+	}
+	return earlier
+}
+
+// hasWritten reports whether an earlier write of a topic matches.
+func (e earlierChanges) hasWritten(topic string, matches func(risk.Edit) bool) bool {
+	return slices.ContainsFunc(e.written.ofTopics[topic], func(w risk.Written) bool { return matches(w.Edit) })
 }
 
 // edits returns the edits that may reach a topic.

@@ -53,8 +53,9 @@ func (f *Facts) TopicConfigs(ctx context.Context, c *TopicConfigs) (topic descri
 	}
 
 	inheritance, down := f.BrokersOf(ctx, topic.configs, all)
-	inheritance.Planned = c.edit()
+	inheritance.Planned, inheritance.Others = c.edit(), c.earlier.edits(entity.Name)
 	inheritance.Own = risk.Layers{risk.TopicLevel: inheritance.Own}.After(c.assumed())[risk.TopicLevel]
+	inheritance = inheritance.Before(c.earlier.written.reaching(entity.Name))
 	topic.hidesDefaults = len(down) == 0 && f.deniesBrokers.Load()
 
 	like := inheritance.Brokers[slices.Min(slices.Collect(maps.Keys(inheritance.Brokers)))]

@@ -3,6 +3,7 @@
 package riskcheck
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +21,8 @@ type Configs struct {
 	Change configset.Change
 	// Assumed counts as made before Change, and is not judged. Only an apply has it.
 	Assumed configset.Change
+	// Written has the earlier writes of the apply. It is nil in a plan.
+	Written *Written
 	// Hidden are the keys whose old and new values must not be shown, and Secrets are the declared values of these keys.
 	Hidden, Secrets []string
 	// Request tells this request to plan a resource from all others.
@@ -99,10 +102,7 @@ func layersOf(described kafkaapi.EntityConfigs) risk.Layers {
 	key, off := risk.TieringSwitch() // a broker does not describe it for itself
 	add(kafkaapi.SourceDefault, key, off)
 
-	// The controller elects leaders, and never reads the configs of a node that is only a broker.
-	if effective["process.roles"] == "broker" {
-		delete(layers[risk.BrokerLevel], "unclean.leader.election.enable")
-	}
+	maps.DeleteFunc(layers[risk.BrokerLevel], func(key, _ string) bool { return risk.IsIgnoredOnBroker(key, effective) })
 	return layers
 }
 

@@ -28,7 +28,7 @@ type TopicConfigs struct {
 
 func (c *TopicConfigs) record(f *Facts) {
 	if c.concerns(risk.Names()...) {
-		c.earlier = f.planTopicEdit(c.Entity.Name, c.edit())
+		c.earlier = f.planTopicEdit(c.Entity.Name, c.edit()).forWrite(c.Written)
 	}
 }
 
@@ -45,7 +45,6 @@ func (c *TopicConfigs) withTopic(
 	ctx context.Context, f *Facts, read func(describedTopic) []risk.Finding, unread func(object, title, reason string) risk.Finding,
 ) []risk.Finding {
 	topic := c.topic.Value(func() describedTopic { return f.TopicConfigs(ctx, c) })
-	topic.inheritance.Others = c.earlier.edits(c.Entity.Name)
 
 	switch err := topic.configs.Err; {
 	case err == nil:

@@ -124,11 +124,6 @@ func (r *Run) MarkAdded(key ConfigsKey, added []string) {
 	r.change(key, func(m *Managed) { m.AddedKeys = added })
 }
 
-// MarkReset sets Managed.Reset.
-func (r *Run) MarkReset(key Key, values map[string]string) {
-	r.change(key, func(m *Managed) { m.Reset = values })
-}
-
 // Begin is called before a write to an object. It waits until no other resource of the run writes to it,
 // and returns an error if the context ends first, or if the address of the cluster is unknown.
 func (r *Run) Begin(ctx context.Context, key Key) (end func(), err error) {

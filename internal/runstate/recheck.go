@@ -26,6 +26,9 @@ type Write struct {
 	Effect string
 }
 
+// NothingWritten is the sentence for a resource that stops before its first write. The apply of others goes on.
+const NothingWritten = "Nothing was written for this resource."
+
 // WriteKind says why a plan may have missed the effect of a write.
 type WriteKind int
 
@@ -101,7 +104,7 @@ func (k WriteKind) stops(policy risk.Policy, f risk.Finding, unnamed []string) b
 }
 
 func (r *Run) stopsWrite(w Write, f risk.Finding) string {
-	remedy := " " + cmp.Or(w.Effect, "Nothing was written.") + " Plan again to review the real change."
+	remedy := " " + cmp.Or(w.Effect, NothingWritten) + " Plan again to review the real change."
 	switch w.Kind {
 	case Drift:
 		return "They were changed outside Terraform since the last refresh." + remedy

@@ -38,8 +38,6 @@ type Managed struct {
 	IsWritten bool
 	// AddedKeys are the configs that the platform has set on a topic that this process has created.
 	AddedKeys []string
-	// Reset has the former values of the configs that a destroy of this apply has reset.
-	Reset map[string]string
 
 	// owners are the planned resources that declare it.
 	owners []Owner

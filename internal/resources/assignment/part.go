@@ -84,7 +84,7 @@ func (c Change) effect() string {
 	if c.ConfigsWritten {
 		return "The configs were changed, and the replicas were not."
 	}
-	return "Nothing was written."
+	return runstate.NothingWritten
 }
 
 // Result is the new state of a resource.

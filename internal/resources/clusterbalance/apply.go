@@ -61,7 +61,7 @@ type applying struct {
 func (a *applying) balance(ctx context.Context) {
 	w := a.decide(ctx)
 	if w != nil && w.isPending() && isDenied(ctx, a.kafka) {
-		a.diags.AddError(failureSummary, deniedText+" Nothing was written. Grant it, or connect as another principal.")
+		a.diags.AddError(failureSummary, deniedText+" "+runstate.NothingWritten+" Grant it, or connect as another principal.")
 		return
 	}
 

@@ -83,9 +83,9 @@ func (o *operation) afterError() Values {
 
 // create makes the declared configs the only ones that are set on the entity.
 func (o *operation) create(ctx context.Context) error {
-	isJudged := o.Run.RechecksCreates() && !o.isOfCreatedTopic(ctx)
-	current, err := o.awaitVisible(ctx, kafkaapi.DescribeConfigsOptions{Synonyms: isJudged})
-	if err == nil && isJudged {
+	existed := !o.isOfCreatedTopic(ctx)
+	current, err := o.awaitVisible(ctx, kafkaapi.DescribeConfigsOptions{Synonyms: existed && o.Run.RechecksCreates()})
+	if err == nil && existed {
 		current, err = o.recheckCreate(ctx, current)
 	}
 	if err != nil {
@@ -154,7 +154,6 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 	err = o.change(ctx, change)
 	switch {
 	case err == nil:
-		o.Run.MarkReset(claimed(o.Entity), configset.Change{Set: o.prior.Values()}.Only(change.Delete).Set)
 	case isMissing(err): // without the entity, there is nothing to reset
 	case o.availability(ctx, o.Entity, err) == gone:
 		o.diags.AddWarning(fmt.Sprintf("The configs of %s were not reset", o.Entity), "The cluster does not know it any more, so there is nothing to reset.")
@@ -166,8 +165,8 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 
 // write sends a change and waits until brokers show it. It warns if the change has not taken effect.
 func (o *operation) write(ctx context.Context, change configset.Change) error {
-	if o.Entity.Type == kafkaapi.EntityBroker {
-		defer o.Run.ApplyFacts().Expire() // they have the values that topics inherit
+	if hasRisks(o.Entity) {
+		defer o.Run.ApplyFacts().EndWrite(o.Entity)
 	}
 
 	o.resets = change.Delete

@@ -46,7 +46,7 @@ func (o *operation) followPlan() {
 	for _, key := range o.updateChange().Delete {
 		if slices.Contains(unplanned, key) {
 			o.diags.AddAttributeError(path.Root(attrWriteOnly), fmt.Sprintf("Cannot update the configs of %s", o.Entity),
-				fmt.Sprintf("The plan resets the declared config %q, because ignore_changes hides it. Nothing was written. "+
+				fmt.Sprintf("The plan resets the declared config %q, because ignore_changes hides it. Nothing was written for this resource. "+
 					"Remove sensitive_config_wo from ignore_changes: only a new version writes its values again.", key))
 		}
 	}

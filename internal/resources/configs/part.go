@@ -169,8 +169,9 @@ type Planned struct {
 	// Incomplete: a part of the configuration is not known until the apply, so only risks can be checked. Values
 	// of the change may be risk.Unknown.
 	Incomplete bool
-	// Assumed and Present are those of riskcheck.TopicConfigs, in an apply.
+	// Assumed, Written and Present are those of riskcheck.TopicConfigs, in an apply.
 	Assumed configset.Change
+	Written *riskcheck.Written
 	Present *kafkaapi.EntityConfigs
 }
 

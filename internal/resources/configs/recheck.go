@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -27,30 +28,27 @@ func (o *operation) isOfCreatedTopic(ctx context.Context) bool {
 
 // recheckCreate judges the create that takes over the present configs, and returns them as it has read them last.
 func (o *operation) recheckCreate(ctx context.Context, present kafkaapi.EntityConfigs) (kafkaapi.EntityConfigs, error) {
-	diags := o.judgeCreate(ctx, present)
+	diags, err := o.admitCreate(ctx, present)
 	if diags.HasError() {
 		if agreed := o.Run.Kafka.AgreedConfigs(ctx, present, withSynonyms()); !agreed.HasSameOwn(present) {
-			present, diags = agreed, o.judgeCreate(ctx, agreed)
+			present = agreed
+			diags, err = o.admitCreate(ctx, agreed)
 		}
 	}
 
 	o.diags.Append(diags...)
-	if diags.HasError() {
-		return present, errStopped
-	}
-	return present, nil
+	return present, err
 }
 
-func (o *operation) judgeCreate(ctx context.Context, present kafkaapi.EntityConfigs) diag.Diagnostics {
+func (o *operation) admitCreate(ctx context.Context, present kafkaapi.EntityConfigs) (diag.Diagnostics, error) {
 	own, _ := ownConfigs(o.Entity, present.Configs)
 	change, _ := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 
-	// After a rename without a moved block, the create restores what the destroy has reset a moment ago.
-	reset := configset.Change{Set: o.Run.Managed(claimed(o.Entity)).Reset}
-	if !reset.Empty() {
-		o.Written = fmt.Sprintf("Only the destroy of the former resource was applied, which has reset %s.", display.AllNames(reset.Keys()))
+	write := pendingWrite{change: change, present: present, kind: runstate.Takeover}
+	if o.Run.RechecksCreates() {
+		write.unreviewed = change.Keys()
 	}
-	return o.judge(ctx, runstate.Takeover, change, reset.Only(change.Keys()), present)
+	return o.admit(ctx, write)
 }
 
 // recheckChange judges the part of an update or a destroy that replaces other values than those of the state. It returns
@@ -69,29 +67,29 @@ func (o *operation) recheckChange(ctx context.Context, change configset.Change) 
 	present, isReviewed := o.readUnreviewed(ctx, change)
 	checking.Wait()
 
+	write := pendingWrite{change: change, present: present, kind: runstate.Untracked}
 	switch {
 	case o.diags.HasError():
 		return nil, errStopped
 	case errors.Is(present.Err, kafkaapi.ErrNotAuthorized):
-		return runstate.NotCompared(claimed(o.Entity), present.Err), nil
-	case present.Err != nil, isReviewed:
+		afterWrite = runstate.NotCompared(claimed(o.Entity), present.Err)
+	case present.Err != nil:
 		return nil, present.Err
+	case !isReviewed:
+		drifted, untracked := o.unreviewed(change, present)
+		write.unreviewed = slices.Concat(drifted, untracked)
+		if len(drifted) > 0 {
+			write.kind, afterWrite = runstate.Drift, runstate.Replaced(claimed(o.Entity), o.valueLines(drifted, present))
+		}
 	}
 
-	drifted, untracked := o.unreviewed(change, present)
-	kind, keys := runstate.Untracked, slices.Concat(drifted, untracked)
-	if len(drifted) > 0 {
-		kind = runstate.Drift
-	}
-
-	diags := o.judge(ctx, kind, change.Only(keys), change.Only(without(change.Keys(), keys)), present)
+	diags, err := o.admit(ctx, write)
 	o.diags.Append(diags...)
 	if diags.HasError() {
 		o.State, diags = o.refreshed(ctx, o.Request, o.remembered, present, o.unmanagedInState())
 		o.diags.Append(diags...)
-		return nil, errStopped
 	}
-	return runstate.Replaced(claimed(o.Entity), o.valueLines(drifted, present)), nil
+	return afterWrite, err
 }
 
 // readUnreviewed returns the present configs, unless those of the change are as its plan has shown them. That is the
@@ -131,20 +129,55 @@ func (o *operation) unmanagedInState() configset.Unmanaged {
 	return unmanaged
 }
 
-// judge has the risk checks judge a change as if another one had been made before.
-func (o *operation) judge(
-	ctx context.Context, kind runstate.WriteKind, change, assumed configset.Change, present kafkaapi.EntityConfigs,
-) diag.Diagnostics {
-	if change.Empty() {
-		return nil
+// pendingWrite is a change that the apply is about to write.
+type pendingWrite struct {
+	change  configset.Change
+	present kafkaapi.EntityConfigs
+	// unreviewed are the keys to judge, and kind says why. The rest of the change counts as made.
+	unreviewed []string
+	kind       runstate.WriteKind
+}
+
+// admit judges a write, and records it for the checks of later ones. Unless it returns an error, call write next.
+func (o *operation) admit(ctx context.Context, w pendingWrite) (diags diag.Diagnostics, err error) {
+	if w.change.Empty() || !hasRisks(o.Entity) {
+		return nil, nil
 	}
 
-	planned := o.planned(change)
-	planned.Assumed, planned.Present = assumed, &present
+	err = o.Run.ApplyFacts().BeginWrite(ctx, o.planned(w.change).Risks(ctx), o.replaced(w.present), func(earlier *riskcheck.Written) bool {
+		diags = o.judge(ctx, w, earlier)
+		return !diags.HasError()
+	})
+	if diags.HasError() {
+		return diags, errStopped
+	}
+	return diags, err
+}
+
+// replaced returns the values that are set on the entity. It takes those from the state that brokers do not show as set.
+func (o *operation) replaced(present kafkaapi.EntityConfigs) map[string]string {
+	inState := configset.Change{Set: o.prior.Values()}
+	if present.Err != nil {
+		return inState.Set
+	}
+	return inState.Only(o.remembered.stillShownAsDefault(o.prior, present)).AppliedTo(present.OwnValues())
+}
+
+// judge has the risk checks judge the unreviewed part of a write.
+func (o *operation) judge(ctx context.Context, w pendingWrite, earlier *riskcheck.Written) diag.Diagnostics {
+	if len(w.unreviewed) == 0 {
+		return nil
+	}
+	if reset := earlier.ResetKeys(o.Entity); o.Creates && len(reset) > 0 {
+		o.Written = fmt.Sprintf("%s The destroy of the former resource has reset %s.", runstate.NothingWritten, display.AllNames(reset))
+	}
+
+	planned := o.planned(w.change.Only(w.unreviewed))
+	planned.Assumed, planned.Written, planned.Present = w.change.Only(without(w.change.Keys(), w.unreviewed)), earlier, &w.present
 	return o.Run.RecheckRisks(ctx, runstate.Write{
-		Kind:    kind,
+		Kind:    w.kind,
 		Changes: o.Rules.Risks(ctx, planned),
-		Present: runstate.PresentValues(claimed(o.Entity), o.valueLines(change.Keys(), present)),
+		Present: runstate.PresentValues(claimed(o.Entity), o.valueLines(planned.Change.Keys(), w.present)),
 		Effect:  o.Written,
 	})
 }

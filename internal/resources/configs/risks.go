@@ -21,6 +21,7 @@ func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
 		Entity:  p.Entity,
 		Change:  p.Change,
 		Assumed: p.Assumed,
+		Written: p.Written,
 		Hidden:  p.Hidden,
 		Secrets: p.Secrets,
 		Request: runstate.PlanToken(ctx),

@@ -57,7 +57,7 @@ func (r *Resource) recheckDrift(ctx context.Context, state model, declared kafka
 		result.AfterWrite = runstate.NotCompared(entityKey(e), err)
 		return result
 	case err != nil:
-		result.Diagnostics = diag.Diagnostics{r.Failed("read", state, err, "Nothing was written.")}
+		result.Diagnostics = diag.Diagnostics{r.Failed("read", state, err, runstate.NothingWritten)}
 		return result
 	case len(driftedKeys(inState, present, declared)) == 0:
 		return result

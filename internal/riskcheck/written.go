@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// Written has the writes of configs that an apply has begun, in their order, with the values that they have replaced.
+type Written struct {
+	// ofBrokers has those of brokers and of the cluster default.
+	ofBrokers []risk.Written
+	ofTopics  map[string][]risk.Written
+}
+
+// reaching returns the writes that may reach a topic.
+func (w *Written) reaching(topic string) []risk.Written {
+	return slices.Concat(w.ofBrokers, w.ofTopics[topic])
+}
+
+// ResetKeys returns the configs of an entity that the writes have reset.
+func (w *Written) ResetKeys(entity kafkaapi.Entity) (keys []string) {
+	for _, write := range w.reaching(entity.Name) {
+		if write.IsAt(Configs{Entity: entity}.edit()) {
+			keys = append(keys, write.Reset...)
+		}
+	}
+
+	if entity.Type == kafkaapi.EntityBroker {
+		for i, key := range keys {
+			keys[i] = risk.BrokerKey(key)
+		}
+	}
+	return keys
+}
+
+// writeRecord is the one record of the values that an apply has replaced.
+type writeRecord struct {
+	// turns lets one broker or any number of topics judge and record a write.
+	turns lazy.Cell[*semaphore.Weighted]
+
+	mu  sync.Mutex
+	all Written
+}
+
+// BeginWrite records a write of configs unless passes rejects it. replaced has the present values of the entity. Of two
+// writes that add up, the second waits for the verdict of the first, so that a stopped write counts for no other.
+func (a *ApplyFacts) BeginWrite(ctx context.Context, c Configs, replaced map[string]string, passes func(earlier *Written) bool) error {
+	const allTurns = math.MaxInt32
+	turns, needed := a.writes.turns.Value(func() *semaphore.Weighted { return semaphore.NewWeighted(allTurns) }), int64(1)
+	if c.Entity.Type == kafkaapi.EntityBroker {
+		needed = allTurns
+	}
+	if err := turns.Acquire(ctx, needed); err != nil {
+		return fmt.Errorf("waiting for the risk checks of another resource: %w", err)
+	}
+	defer turns.Release(needed)
+
+	if passes(a.writes.addingUpWith(c.Entity)) {
+		former := Configs{Entity: c.Entity, Change: configset.Change{Set: replaced}.Only(c.Change.Keys())}
+		a.writes.change(c.Entity, func(writes []risk.Written) []risk.Written {
+			return append(writes, risk.Written{Edit: c.edit(), Replaced: former.edit().Set})
+		})
+	}
+	return nil
+}
+
+// EndWrite records that brokers show the write of a topic or a broker, or that it has failed.
+func (a *ApplyFacts) EndWrite(entity kafkaapi.Entity) {
+	if entity.Type == kafkaapi.EntityBroker {
+		a.Expire() // they have the values that topics inherit
+	}
+
+	ended := Configs{Entity: entity}.edit()
+	a.writes.change(entity, func(writes []risk.Written) []risk.Written {
+		for i, w := range writes {
+			writes[i].HasEnded = w.HasEnded || w.IsAt(ended)
+		}
+		return writes
+	})
+}
+
+// change replaces the list that has the writes of an entity. It passes a copy, because checks may have the list.
+func (r *writeRecord) change(entity kafkaapi.Entity, change func([]risk.Written) []risk.Written) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if entity.Type == kafkaapi.EntityBroker {
+		r.all.ofBrokers = change(slices.Clone(r.all.ofBrokers))
+		return
+	}
+
+	if r.all.ofTopics == nil {
+		r.all.ofTopics = map[string][]risk.Written{}
+	}
+	r.all.ofTopics[entity.Name] = change(slices.Clone(r.all.ofTopics[entity.Name]))
+}
+
+// addingUpWith returns the writes so far that add up with one of an entity. Read the cluster afterwards, or a write can
+// count as ended although the reading does not show it.
+func (r *writeRecord) addingUpWith(entity kafkaapi.Entity) *Written {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if entity.Type == kafkaapi.EntityBroker {
+		return &Written{r.all.ofBrokers, maps.Clone(r.all.ofTopics)}
+	}
+	return &Written{r.all.ofBrokers, map[string][]risk.Written{entity.Name: r.all.ofTopics[entity.Name]}}
+}
