@@ -168,7 +168,7 @@ var mayDeferInPlan = regexp.MustCompile(`^1\.(11\.[0-3]|13\.0)\b|-`)
 
 // defersOnlyInApply matches the other versions for which neither Terraform nor OpenTofu allows deferred changes in
 // a plan. The release steps in CONTRIBUTING.md say how to check a new one.
-var defersOnlyInApply = regexp.MustCompile(`^1\.1[1-5]\.\d+$`)
+var defersOnlyInApply = regexp.MustCompile(`^1\.1[1-6]\.\d+$`)
 
 // isCertainlyApply reports whether the command cannot be a plan. With other versions than those above, that is
 // known only after the first write.

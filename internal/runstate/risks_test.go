@@ -84,7 +84,7 @@ func TestPlanIsNotTakenForAnApply(t *testing.T) {
 		}
 	}
 
-	for _, version := range []string{"1.11.4", "1.11.10", "1.11.30", "1.12.0", "1.13.1", "1.15.5"} {
+	for _, version := range []string{"1.11.4", "1.11.10", "1.11.30", "1.12.0", "1.13.1", "1.15.5", "1.16.0", "1.16.1"} {
 		if configured(t, version, true).ChecksRisks() {
 			t.Errorf("With version %s, the apply of a saved plan checks risks", version)
 		}
