@@ -62,6 +62,12 @@ func (c Inheritance) minimumsOfWrite(change ReplicaChange) (from, to int64) {
 	return max(former, present), to
 }
 
+// Minimum returns the highest min.insync.replicas of some brokers before all edits, and 0 if it is unknown.
+func (c Inheritance) Minimum(brokers []int32) int64 {
+	highest, _ := c.highestMinimum(ReplicaChange{Brokers: brokers}, nil)
+	return highest
+}
+
 func (c Inheritance) minimum(broker int32, edits []Edit) int64 {
 	minimum, _ := configset.Integer(c.value(broker, MinInSync, edits))
 	return minimum

@@ -257,6 +257,7 @@ func (c *BrokerConfigs) raisedPartitions(ctx context.Context, f *Facts, changes 
 		configs := c.of(name, topics[name])
 		switch topic := f.AllPartitions(ctx)[name]; {
 		case configs.Own[risk.MinInSync] != "", errors.Is(topic.Err, kafkaapi.ErrUnknownTopic):
+		case f.settings.HasMoved != nil && f.settings.HasMoved(name) && f.acceptsOutage(name):
 		case topic.Err != nil:
 			replication.Unread = cmp.Or(replication.Unread, notRead(topic.Err))
 		default:

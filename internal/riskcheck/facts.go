@@ -62,6 +62,8 @@ type Settings struct {
 	IsOnePlan func() bool
 	// HasCreated reports whether this apply has created a topic. It is nil in a plan.
 	HasCreated func(ctx context.Context, topic string) bool
+	// HasMoved reports whether this apply has begun to change the replicas of a topic. It is nil in a plan.
+	HasMoved func(topic string) bool
 }
 
 // NewFacts returns facts that have read nothing yet. kafka is nil while the cluster's address is unknown.

@@ -31,6 +31,7 @@ type fakeCluster struct {
 
 	dialect       kafkaapi.ACLDialect
 	configDialect kafkaapi.ConfigDialect
+	isUncapped    bool
 	// forgets has the results of ForgetsTopicConfigs.
 	forgets struct{ may, certainly bool }
 	// hidesUnknown says that Terraform may describe no other topics and transactional IDs than the existing ones.
@@ -95,7 +96,7 @@ func (c *fakeCluster) send(r request) error {
 }
 
 func (c *fakeCluster) ACLDialect() kafkaapi.ACLDialect { return c.dialect }
-func (c *fakeCluster) CapsMinInSync() bool             { return true }
+func (c *fakeCluster) CapsMinInSync() bool             { return !c.isUncapped }
 
 func (c *fakeCluster) ConfigDialect() kafkaapi.ConfigDialect { return c.configDialect }
 

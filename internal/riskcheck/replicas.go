@@ -5,6 +5,7 @@ package riskcheck
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -62,6 +63,33 @@ func tooFewReplicas(ctx context.Context, f *Facts, r *Replicas) []risk.Finding {
 		findings = append(findings, risk.FewerReplicas(p, r.PlannedMinimum)...)
 	}
 	return findings
+}
+
+// acceptsOutage reports whether accept_risks has the entry that a plan proposes if a change of a topic's replicas and a
+// higher min.insync.replicas stop producers together.
+func (f *Facts) acceptsOutage(topic string) bool {
+	return f.settings.Policy.AcceptedBy(risk.Finding{Risk: risk.Outage, Object: topic}) != ""
+}
+
+// ReviewedMinimum returns the number of replicas that a topic must keep. That is its present min.insync.replicas, or the
+// former one if this apply has raised it. Before Kafka 3.7, fewer replicas stop producers, so that has to be accepted.
+func (a *ApplyFacts) ReviewedMinimum(ctx context.Context, topic string, present int) int {
+	entity := kafkaapi.Topic(topic)
+	earlier, f := a.writes.addingUpWith(entity).reaching(topic), a.Recent()
+	changesMinimum := func(w risk.Written) bool { return w.Changes(risk.MinInSync) }
+	if !slices.ContainsFunc(earlier, changesMinimum) || !f.kafka.CapsMinInSync() && !f.acceptsOutage(topic) {
+		return present
+	}
+
+	described := f.kafka.DescribeConfigs(ctx, []kafkaapi.Entity{entity}, kafkaapi.DescribeConfigsOptions{Synonyms: true})[0]
+	brokers, _ := brokersOf(f.offsets().Partitions(ctx, topic))
+	inheritance, _ := f.BrokersOf(ctx, described, brokers)
+
+	former := inheritance.Before(earlier).Minimum(brokers)
+	if described.Err != nil || former == 0 {
+		return present
+	}
+	return min(present, int(former))
 }
 
 // LastReplica has the partitions of a topic that go down to one replica.

@@ -143,6 +143,10 @@ func (r *Run) ApplyFacts() *riskcheck.ApplyFacts {
 	return r.Plan().applyFacts.Value(func() *riskcheck.ApplyFacts {
 		settings := r.riskSettings()
 		settings.HasCreated = r.HasCreated
+		settings.HasMoved = func(topic string) bool {
+			replicas := r.Managed(AssignmentKey(topic))
+			return replicas.IsWritten || replicas.isRebalanced
+		}
 		return &riskcheck.ApplyFacts{Start: riskcheck.NewFacts(r.Kafka, settings)}
 	})
 }

@@ -34,7 +34,7 @@ func (k ConfigsKey) String() string { return "the configs of " + kafkaapi.Entity
 type Managed struct {
 	// WillBeDestroyed: a resource that has the object is planned to be destroyed.
 	WillBeDestroyed bool
-	// IsWritten: a resource has created or updated the object in this apply.
+	// IsWritten: a resource has created or updated the object in this apply. For replicas, it has begun to.
 	IsWritten bool
 	// AddedKeys are the configs that the platform has set on a topic that this process has created.
 	AddedKeys []string

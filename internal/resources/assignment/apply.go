@@ -64,6 +64,7 @@ func (p *Part) apply(ctx context.Context, change Change) (Result, diag.Diagnosti
 	if !a.prepare(ctx) {
 		return a.unchanged(), a.diags
 	}
+	p.run.MarkWritten(runstate.AssignmentKey(a.Topic))
 	if a.byCount {
 		result := a.applyCount(ctx)
 		return result, a.diags

@@ -76,6 +76,7 @@ func (p *operation) compare(ctx context.Context, s snapshot, wanted, before plac
 			p.diags.AddError(fmt.Sprintf("Cannot check the planned replicas of topic %q", p.Topic), explain(err))
 			return c, false
 		}
+		c.minInSync = p.run.ApplyFacts().ReviewedMinimum(ctx, p.Topic, c.minInSync)
 	}
 
 	dirs := p.readLogDirs(ctx, c)
