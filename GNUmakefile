@@ -237,6 +237,10 @@ SIMULATIONS ?= 10000
 test-simulation: have-go ## The executor of replica moves and the balance on simulated clusters with faults (SIMULATIONS, SEED)
 	SIMULATION_RUNS=$(SIMULATIONS) SIMULATION_SEED=$(SEED) go test -count=1 -v -timeout 6h ./internal/reassign/simulation
 
+.PHONY: test-orders
+test-orders: have-go ## Which writes an apply stops, for random changes of configs in random orders (SIMULATIONS, SEED)
+	SIMULATION_RUNS=$(SIMULATIONS) SIMULATION_SEED=$(SEED) go test -count=1 -timeout 6h -parallel $(PARALLEL) ./test/orders
+
 # SAMPLE=0 tries all flips. MATCH repeats some of a sample: make test-mutation PKG=./internal/risk MATCH='^acls.go:'.
 SAMPLE ?= 100
 MATCH  ?=
