@@ -22,8 +22,14 @@ type Written struct {
 // is the view of the plan, with two differences: only the result of all edits counts, and a harm counts only if that
 // result also does it to the values after the earlier writes.
 func (c Inheritance) Before(earlier []Written) Inheritance {
+	// A config that another tool has overwritten stays as it is, even if an older write had the same value.
+	var overwritten []Edit
+
 	for _, w := range slices.Backward(earlier) {
-		edit := w.only(func(key string) bool { return c.isInEffect(w, key) })
+		overwritten = append(overwritten, w.only(func(key string) bool { return !c.isInEffect(w, key) }))
+		edit := w.only(func(key string) bool {
+			return !slices.ContainsFunc(overwritten, func(e Edit) bool { return e.IsAt(w.Edit) && e.Changes(key) })
+		})
 		if len(edit.Keys()) == 0 {
 			continue
 		}

@@ -167,3 +167,12 @@ func TestReviewedMinimum(t *testing.T) {
 		}
 	}
 }
+
+func TestResetByAnOperatorIsNotTakenForThatOfARename(t *testing.T) {
+	a := applyTo(t, given{topic("orders", "", records(10, 2*day))})
+	a.wrote(setTopic("orders", "retention.ms").Configs, "retention.ms=86400000")
+	want{}.check(t, a.judgeDefault("log.retention.ms=86400000"))
+
+	a.wrote(setTopic("orders", "retention.ms=86400000").Configs, "")
+	want{harm("data_loss:orders")}.check(t, a.judgeDefault("log.retention.ms=86400000"))
+}
