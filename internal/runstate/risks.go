@@ -48,7 +48,7 @@ func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 		case f.IsNote():
 			diags.AddWarning(f.Summary, f.Detail)
 		case r.Risks.Fails(f) && !r.Command.isCertainlyApply():
-			diags.Append(stop(f, "fail_on_risks stops this plan. "+r.howToAccept(f)+" Then plan again."))
+			diags.Append(stop(f, "fail_on_risks stops this plan. "+r.howToAccept(f)+" Then plan again."+reachOfEntry(f)))
 		case !f.Quiet:
 			diags.Append(r.warning(f))
 		}
@@ -83,6 +83,23 @@ func (r *Run) howToAccept(f risk.Finding) string {
 	remedy := fmt.Sprintf("To make the change anyway, add %s to accept_risks or KAFKA_ACCEPT_RISKS.",
 		diagnostics.QuoteHCL(r.Risks.Proposal(f)))
 	return strings.Join(append(r.Risks.Lapsed(f), remedy), " ")
+}
+
+// reachOfEntry returns a paragraph if the entry for a finding also accepts the risks of other objects, or "".
+// riskcheck.UnnamedObjects has these objects.
+func reachOfEntry(f risk.Finding) string {
+	var covered string
+	switch f.Object {
+	case riskcheck.UnknownName:
+		covered = "every topic and broker that a new resource takes over"
+	case "quota/" + riskcheck.UnknownEntity().String():
+		covered = "every new kafka_quota"
+	case "deny/unknown", "first-acl/unknown":
+		covered = "every new kafka_acl"
+	default:
+		return ""
+	}
+	return "\n\nThat entry covers " + covered + ". The apply can then do this harm with only a warning."
 }
 
 // acceptedLine returns the line by which pipelines tell an accepted risk from others, or "".

@@ -3,6 +3,7 @@
 package runstate
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // A plan that allows deferred changes looks like an apply.
@@ -49,6 +51,29 @@ func TestReportNamesTheEntriesOfAcceptRisks(t *testing.T) {
 		got := run.Report(risk.Harm(risk.Outage, "orders", "Summary", "Detail."))[0].Detail()
 		if got != "Detail.\n\n"+want+"Risk: outage:orders" {
 			t.Errorf("%s: got %q", entry, got)
+		}
+	}
+}
+
+func TestProposedEntryForAnUnknownNameSaysWhatItCovers(t *testing.T) {
+	run := &Run{Risks: risk.Policy{FailOn: risk.Names()}}
+	for _, c := range []struct {
+		change       riskcheck.Change
+		object, want string
+	}{
+		{&riskcheck.TopicConfigs{}, "orders", "every topic and broker"},
+		{riskcheck.Quotas{}, "quota/user=billing", "every new kafka_quota"},
+		{&riskcheck.ACL{}, "deny/topic/orders", "every new kafka_acl"},
+		{&riskcheck.ACL{}, "first-acl/topic/orders", "every new kafka_acl"},
+	} {
+		f := risk.Harm(risk.Lockout, c.object, "Summary", "Detail.")
+		if got := run.Report(f)[0].Detail(); strings.Contains(got, "only a warning") {
+			t.Errorf("%s covers one object: %s", f.ID(), got)
+		}
+
+		f.Object = riskcheck.UnnamedObjects(c.change, f)[0]
+		if got := run.Report(f)[0].Detail(); !strings.Contains(got, c.want) || !strings.Contains(got, "only a warning") {
+			t.Errorf("%s covers %s: %s", f.ID(), c.want, got)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
 		p := h.Plan(r, config)
 		for _, d := range p.Diagnostics {
 			if config["broker_id"] == acctest.Unknown {
-				p.Diagnostics.OneWarning(t).Expect(t, "cannot list the configs")
+				p.Diagnostics.OneWarning(t).Expect(t, "cannot list the configs", "unless accept_risks", "(unknown)")
 				continue
 			}
 			// An unknown map may have any config, and other tests leave records in internal topics.
