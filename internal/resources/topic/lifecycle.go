@@ -142,8 +142,7 @@ func (r *Resource) planCreate(
 	if replaced.Name == "" && !runstate.IsInvalid(diags) {
 		if tainted, ok := r.tainted(t.Name); ok {
 			replaced = tainted
-			const reason = "The resource is tainted. To keep the topic, run terraform untaint with its address."
-			diags.Append(r.reportDeletion(ctx, tainted, reason)...)
+			diags.Append(r.reportDeletion(ctx, tainted, twiceOrTainted)...)
 			diags.Append(r.reportReplacement(ctx, t.Name)...)
 			diags.Append(r.warnOfLateDeletion(ctx, t.Name)...)
 			diags.Append(shared.WritePrivate(ctx, remember, needsNameKey, true)...)
@@ -153,7 +152,7 @@ func (r *Resource) planCreate(
 	if r.run.Kafka != nil && !r.run.Command.IsApplying() && !runstate.IsInvalid(diags) {
 		diags.Append(r.validate(ctx, t, replaced)...)
 		if replaced.Name == "" && diags.HasError() && r.mayBeTaintedAndProtected(t.Name) {
-			diags.Append(r.reportDeletion(ctx, former{Name: t.Name, Protected: true}, "If the resource is tainted, this plan replaces it.")...)
+			diags.Append(r.reportDeletion(ctx, former{Name: t.Name, Protected: true}, twiceOrTainted)...)
 			diags.Append(r.risksOfSuccessor(ctx, t, diags)...)
 		}
 	}

@@ -11,7 +11,13 @@ import (
 // Terraform plans a tainted resource like a new one: without its state, and without a call for the destroy. It
 // does that before terraform destroy as well. The only sign is that the same plan has refreshed the topic. A resource
 // that was renamed without a moved block looks the same, until the former one releases the topic. The two calls come
-// in any order, and the second one fails.
+// in any order, and the second one fails. A second resource for the topic looks the same until the first is planned.
+
+const ifDeclaredTwice = "If the topic is declared twice, remove the new resource: then nothing is deleted."
+
+// twiceOrTainted is the reason of a deletion that follows only from a create of a topic in state.
+const twiceOrTainted = ifDeclaredTwice +
+	" If the resource is tainted, this plan replaces it, unless you run terraform untaint with its address."
 
 // tainted returns the topic of a tainted resource that the create of this name may replace.
 func (r *Resource) tainted(name string) (f former, ok bool) {

@@ -35,3 +35,35 @@ func TestProtectedTaintedTopicNamesItsRisks(t *testing.T) {
 		}
 	}
 }
+
+// A second resource for a topic of the state looks like a tainted one until Terraform has planned the first.
+func TestLossOfATopicThatIsDeclaredTwiceNamesThatCause(t *testing.T) {
+	tf := acctest.New(t, values{"bootstrap_servers": loadedCluster(t, []string{"orders"}).ListenAddrs(), "plan_validation": "off"})
+	tf.Provider["fail_on_risks"] = []string{"data_loss"}
+	config := values{"name": "orders"}
+	stored := tf.Resource(kafkaTopic)
+	tf.Walk().Import(stored, "orders").NoErrors(t)
+
+	// Terraform can plan the new resource before it refreshes the other.
+	tf.Walk().Plan(tf.Resource(kafkaTopic), config).Diagnostics.One(t).Expect(t, "already exists", "declared twice")
+
+	for _, deletable := range []string{"other", "orders"} {
+		tf.Provider["deletable_topics"] = []string{deletable}
+
+		w := tf.Walk()
+		w.Refresh(stored).NoErrors(t)
+		said := w.Plan(tf.Resource(kafkaTopic), config).Diagnostics.Errors()
+		said.Expect(t, "Risk: unread_data_loss:orders", "If the resource is tainted")
+		for _, d := range said {
+			d.Expect(t, "declared twice")
+		}
+		w.Plan(stored, config).Diagnostics.Expect(t, "Two resources own")
+
+		w = tf.Walk()
+		w.Refresh(stored).NoErrors(t)
+		w.Plan(stored, config).Diagnostics.NoErrors(t)
+		for _, d := range w.Plan(tf.Resource(kafkaTopic), config).Diagnostics.Errors() {
+			d.Expect(t, "Two resources own")
+		}
+	}
+}

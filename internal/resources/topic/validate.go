@@ -213,13 +213,15 @@ func (r *Resource) existsText(name string) string {
 		return "Another resource of this configuration managed it until now. If you renamed the resource, " + addMovedBlock
 	}
 	if r.run.Managed(claimOf(name)).IsInState() {
-		return "It is in the state already. If the resource is tainted and protected from deletion, run terraform untaint with its address to keep the topic, " +
+		return "It is in the state already. " + ifDeclaredTwice +
+			" If the resource is tainted and protected from deletion, run terraform untaint with its address to keep the topic, " +
 			"or add the name to deletable_topics in the provider block to delete it. " +
 			"If a replacement with create_before_destroy failed, remove that setting, run terraform state rm with the address, and import the topic. " +
 			"If you renamed the resource, " + addMovedBlock
 	}
 	text := fmt.Sprintf("To manage it, add this block with the name of the resource, and plan again:\n\n"+
-		"import {\n  to = kafka_topic.NAME\n  id = %q\n}\n\nIf another resource of this configuration managed it until now, %s", name, addMovedBlock)
+		"import {\n  to = kafka_topic.NAME\n  id = %q\n}\n\nIf another resource of this configuration managed it until now, %s %s",
+		name, addMovedBlock, ifDeclaredTwice)
 	if r.run.Command.IsApplying() {
 		text += "\n\nIf this apply replaces the topic, remove create_before_destroy from its resource and from those that refer to it, because Kafka cannot have " +
 			"two topics with the same name. Then run terraform state rm with the address, import the topic, and replace it again."
