@@ -47,12 +47,20 @@ type Resource struct{ shared.Object[model] }
 
 // New returns an unconfigured resource.
 func New() resource.Resource {
-	r := &Resource{shared.Object[model]{TypeName: "kafka_acl", Kind: kind{}, Needs: needs, Remedy: remedy}}
+	r := &Resource{shared.Object[model]{TypeName: "kafka_acl", Kind: kind{}, Needs: needs, Remedy: remedy, IfDuplicate: keyByGrant}}
 	r.Recheck = r.recheck
 	return r
 }
 
 const needs = "Prefixed ACLs need Kafka 2.0 or later. If the platform has no Kafka ACLs, grant access with its own tool."
+
+// keyByGrant is for duplicates that no single block declares, so that the user has none to remove.
+const keyByGrant = "If a module or a list produces equal ACLs, as for a user who is both reader and writer, " +
+	"replace its resources with one that is keyed by the grant:\n\n" +
+	`  for_each = { for g in distinct(local.grants) : join("|", values(g)) => g }` + "\n\n" +
+	"Each grant is an object with only the values of its ACL, such as principal, operation and topic. " +
+	"Before you apply, run terraform state rm for all former resources that are in the state, or the apply can delete their ACLs. " +
+	"The plan then only adds resources, and Kafka keeps the ACLs that exist."
 
 // fields are the attributes that identify an ACL.
 type fields struct {

@@ -52,6 +52,8 @@ type Object[Model any] struct {
 	// Remedy returns how to correct another error, and the attribute that caused it. Both may be empty, and
 	// so may the function.
 	Remedy func(m Model, err error) (at path.Path, remedy string)
+	// IfDuplicate is a further paragraph for the errors about two resources with one object. It may be empty.
+	IfDuplicate string
 	// Recheck calls Run.RecheckRisks if the plan may not have shown the effect of a write. In a create, former is the
 	// zero value, and in a destroy the other two are.
 	Recheck func(ctx context.Context, config, plan, former Model) Rechecked[Model]
@@ -118,6 +120,17 @@ func (o *Object[Model]) Failed(verb string, m Model, err error, notes ...string)
 	return diagnostics.ErrorAt(at, fmt.Sprintf("Cannot %s %s", verb, o.Kind.Key(m)), detail)
 }
 
+// explainDuplicate adds IfDuplicate to the errors about two resources with one object.
+func (o *Object[Model]) explainDuplicate(errs diag.Diagnostics) (diags diag.Diagnostics) {
+	if o.IfDuplicate == "" {
+		return errs
+	}
+	for _, d := range errs {
+		diags.AddError(d.Summary(), d.Detail()+"\n\n"+o.IfDuplicate)
+	}
+	return diags
+}
+
 // ValidateConfig checks the configuration and the timeouts.
 func (o *Object[Model]) ValidateConfig(ctx context.Context, req resource.ValidateConfigRequest, resp *resource.ValidateConfigResponse) {
 	var config Model
@@ -134,7 +147,7 @@ func (o *Object[Model]) Planned(
 ) (config, plan, state Model, ok bool) {
 	if !req.State.Raw.IsNull() {
 		resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
-		resp.Diagnostics.Append(o.Run.CheckPrior(ctx, o.Kind.Key(state), o.TypeName)...)
+		resp.Diagnostics.Append(o.explainDuplicate(o.Run.CheckPrior(ctx, o.Kind.Key(state), o.TypeName))...)
 	}
 	if resp.Diagnostics.HasError() {
 		return config, plan, state, false
@@ -202,7 +215,7 @@ func (o *Object[Model]) ClaimAndSetPlan(
 		}
 
 		verdict, diags := o.Run.Declare(key, PlannedOwner(ctx, o.TypeName, req, resp), intent)
-		resp.Diagnostics.Append(diags...)
+		resp.Diagnostics.Append(o.explainDuplicate(diags)...)
 		if verdict == runstate.Renamed {
 			resp.Diagnostics.Append(o.warnRenamed(key)...)
 		}
@@ -371,7 +384,7 @@ func (o *Object[Model]) Read(ctx context.Context, req resource.ReadRequest, resp
 	case err != nil:
 		resp.Diagnostics.Append(o.Failed("read", state, err))
 	case exists:
-		resp.Diagnostics.Append(o.Run.CheckRefreshed(o.Kind.Key(state), o.TypeName)...)
+		resp.Diagnostics.Append(o.explainDuplicate(o.Run.CheckRefreshed(o.Kind.Key(state), o.TypeName))...)
 		SetRefreshed(ctx, refreshed, state, resp)
 	case id.IsNull():
 		resp.Diagnostics.Append(o.Failed("import", state, ErrMissing))
