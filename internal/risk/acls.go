@@ -99,7 +99,9 @@ func (f ACLFacts) Removal(acl ACL, leaving map[ACL]ACL) []Finding {
 }
 
 // renameAdvice ends the message about a removed ACL, because another resource of the plan may declare the same one.
-const renameAdvice = "If you only renamed a resource, add a moved block. If a list with count has shifted, use for_each."
+const renameAdvice = "If you only renamed a resource, add a moved block. If a list has shifted under count or under keys " +
+	"with an index, use a for_each that is keyed by the grant (principal, operation and resource), " +
+	"with a moved block for each ACL that stays."
 
 // guardedLoss returns the finding for operations that an ACL takes from a principal that may be guarded.
 func (f ACLFacts) guardedLoss(g guarded, acl ACL, lost []string, does, remedy string) []Finding {

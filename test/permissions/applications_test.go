@@ -180,7 +180,7 @@ func TestRenamedACLOfARunningConsumer(t *testing.T) {
 			w.Plan(a.Resource("kafka_acl"), config).Diagnostics.None(t)
 		}
 		w.Refresh(former).None(t)
-		w.Plan(former, nil).Diagnostics.Errors().One(t).Expect(t, "moved block", "for_each", "Risk: outage:"+a.topic)
+		w.Plan(former, nil).Diagnostics.Errors().One(t).Expect(t, "moved block", "for_each that is keyed by the grant", "Risk: outage:"+a.topic)
 	}
 }
 
