@@ -24,6 +24,8 @@ type Loss struct {
 	deletesTopic bool
 	// isTiered says that the topic is known to use tiered storage.
 	isTiered bool
+	// whyUnknown has the reason and the remedy if a cause has the value Unknown.
+	whyUnknown string
 }
 
 // cause is an effect on the replicas of some brokers, or on all if there are none.
@@ -195,8 +197,7 @@ func (l Loss) recordFindings(records Records) []Finding {
 
 	findings := l.counted(records)
 	if isUnknown && len(findings) > 0 && !findings[0].IsNote() {
-		findings[0] = l.notChecked(findings[0].Risk, "a new value is unknown. Declare one that is known at plan. "+
-			"To read an inherited value, the principal needs DESCRIBE_CONFIGS on Cluster, and the broker must be running.")
+		findings[0] = l.notChecked(findings[0].Risk, l.whyUnknown)
 	}
 	if records.GroupsNotRead == "" {
 		return findings
@@ -204,6 +205,30 @@ func (l Loss) recordFindings(records Records) []Finding {
 
 	question := fmt.Sprintf("whether all consumer groups have read the records that topic %q loses", l.Topic)
 	return append(findings, NotChecked(UnreadDataLoss, l.Topic, question, records.GroupsNotRead))
+}
+
+// whyUnknown returns Loss.whyUnknown.
+func (c Inheritance) whyUnknown() string {
+	hasUnknown := func(values Values) bool {
+		for key, value := range values {
+			if value == Unknown && Concerns(DataLoss, []string{key}) {
+				return true
+			}
+		}
+		return false
+	}
+
+	for _, id := range c.Down {
+		if hasUnknown(c.Brokers[id][BrokerLevel]) {
+			return fmt.Sprintf("broker %d does not answer. To read the value that the topic inherits there, "+
+				"the broker must be running. Start it, or declare the config instead of resetting it.", id)
+		}
+	}
+	if hasUnknown(c.Planned.Set) || slices.ContainsFunc(c.Others, func(e Edit) bool { return hasUnknown(e.Set) }) {
+		return "a new value is unknown. Declare one that is known at plan."
+	}
+	return "an inherited value is unknown. To read it, the principal needs DESCRIBE_CONFIGS on Cluster. " +
+		"If it has that, declare the config instead of resetting it."
 }
 
 // counted returns one risk with the numbers of lost and unread records, or else the notes.

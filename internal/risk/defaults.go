@@ -12,7 +12,7 @@ import (
 
 // Loss returns what the planned edit lets Kafka delete at each broker, alone or together with other edits.
 func (c Inheritance) Loss() Loss {
-	loss := Loss{Topic: c.Topic, isTiered: configset.IsTrue(c.Own[remoteStorage])}
+	loss := Loss{Topic: c.Topic, isTiered: configset.IsTrue(c.Own[remoteStorage]), whyUnknown: c.whyUnknown()}
 	for _, id := range c.brokerIDs() {
 		for _, found := range c.causesAt(id) {
 			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.Effect == found.Effect && o.others == found.others })

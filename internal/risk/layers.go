@@ -130,6 +130,8 @@ type Inheritance struct {
 	// Own are the configs of the topic, and Brokers has the levels below them, by ID.
 	Own     Values
 	Brokers map[int32]Layers
+	// Down are the brokers that do not answer.
+	Down []int32
 	// Planned is the edit to judge, and Others are the earlier ones.
 	Planned Edit
 	Others  []Edit

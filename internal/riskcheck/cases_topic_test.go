@@ -115,7 +115,16 @@ func inheritanceCases() cases {
 		},
 		unread: scenarios{
 			"the default of a broker that is down": {
-				given: orders.and(down(2)), change: reset(), want: want{unchecked("data_loss:orders", "the broker must be running")},
+				given: orders.and(down(2)), change: reset(),
+				want: want{unchecked("data_loss:orders", "loses: broker 2 does not answer", "the broker must be running")},
+			},
+			"a declared value while a broker is down": {
+				given: orders.and(down(2)), change: setTopic("orders", "retention.ms=?"),
+				want: want{unchecked("data_loss:orders", "loses: a new value is unknown")},
+			},
+			"a default that the topic hides": {
+				given: orders.and(denied(readBrokerConfigs), func(c *fakeCluster) { c.omitsOverridden = true }), change: reset(),
+				want: want{unchecked("data_loss:orders", "loses: an inherited value is unknown", "DESCRIBE_CONFIGS")},
 			},
 		},
 	}

@@ -54,6 +54,7 @@ func (f *Facts) TopicConfigs(ctx context.Context, c *TopicConfigs) (topic descri
 
 	inheritance, down := f.BrokersOf(ctx, topic.configs, all)
 	inheritance.Planned, inheritance.Others = c.edit(), c.earlier.edits(entity.Name)
+	inheritance.Down = down
 	inheritance.Own = risk.Layers{risk.TopicLevel: inheritance.Own}.After(c.assumed())[risk.TopicLevel]
 	inheritance = inheritance.Before(c.earlier.written.reaching(entity.Name))
 	topic.hidesDefaults = len(down) == 0 && f.deniesBrokers.Load()
