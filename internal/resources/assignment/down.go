@@ -20,9 +20,11 @@ import (
 // The rule for new topics and new partitions while a broker is down: they have no data to copy, so they do not wait.
 // They get a replica on that broker only if the live brokers are too few or lack its rack, and a warning says so.
 
+const waitSummary = "New replicas of topic %q wait for a broker"
+
 // downWarning returns the warning about new replicas on brokers that are down. finding is a sentence that names them.
 func downWarning(topic, finding string) diag.Diagnostic {
-	return diag.NewWarningDiagnostic(fmt.Sprintf("New replicas of topic %q wait for a broker", topic),
+	return diag.NewWarningDiagnostic(fmt.Sprintf(waitSummary, topic),
 		finding+" These replicas are out of sync until their broker is back, and producers with acks=all fail if fewer "+
 			"than min.insync.replicas are left. Start the broker. If it is gone for good, leave it out of the topic's "+
 			"assignment or placement.brokers.")
@@ -86,7 +88,14 @@ func (p *operation) warnOfNewTopic(ctx context.Context) {
 		lists = planned.Assignment
 	}
 
-	switch down := downAmong(lists, brokers, registered); {
+	down := downAmong(lists, brokers, registered)
+	leaderless := slices.IndexFunc(lists, func(replicas []int32) bool { return len(placement.Added(down, replicas)) == 0 })
+
+	switch {
+	case len(down) > 0 && leaderless >= 0:
+		p.diags.AddWarning(fmt.Sprintf(waitSummary, p.Topic), fmt.Sprintf(
+			"%s Partition %d has no running broker. An apply waits for one within timeouts.create, and otherwise fails "+
+				"before it creates the topic. %s", areDown(down, registered), leaderless, startOrAvoid))
 	case len(down) > 0:
 		p.diags.Append(downWarning(p.Topic, areDown(down, registered)))
 	case lists != nil:

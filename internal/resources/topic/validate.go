@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
@@ -166,6 +167,10 @@ func (t declaredTopic) checkCounts(partitions, replicationFactor int32) (diags d
 // are only a warning.
 func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary string, err error, asWarning bool) diag.Diagnostic {
 	detail := diagnostics.Explain(err, r.remedy(ctx, err))
+	if _, isAway := errors.AsType[*kafkaapi.BrokersAwayError](err); isAway {
+		detail = display.Capitalize(detail) // other errors may begin with the name of a config or an attribute
+	}
+
 	at, aboutReplicas := t.Replicas.PathOf(err)
 	switch {
 	case errors.Is(err, kafkaapi.ErrTopicExists):

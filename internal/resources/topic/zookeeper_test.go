@@ -99,7 +99,7 @@ resource "kafka_topic" "test" {
 		config := values{"name": "leaderless", "assignment": values{"0": []any{2}}, "timeouts": values{"create": "2s"}}
 
 		h.Requests.Reset()
-		h.ApplyPlan(h.Plan(h.Resource(kafkaTopic), config)).One(t).Expect(t, "Partition 0", "nothing was written")
+		h.ApplyPlan(h.Plan(h.Resource(kafkaTopic), config)).One(t).Expect(t, "All brokers of a new", "Partition 0", "nothing was written")
 		h.ExpectNoWrites()
 	})
 
