@@ -82,8 +82,8 @@ func IsNotValidated(err error) bool {
 	return errors.Is(err, kafkaapi.ErrNotValidated) || errors.Is(err, kafkaapi.ErrNotAuthorized)
 }
 
-// IsInconclusive reports whether a request failed before Kafka had judged the change: there was no response, or
-// the broker or its controller could not process the request.
+// IsInconclusive reports whether an error does not show how Kafka judges a change: there was no response, or the
+// broker or its controller could not complete the request. A write may still have taken effect.
 func IsInconclusive(err error) bool {
 	if answer, ok := errors.AsType[*kafkaapi.Error](err); ok && (answer.Temporary() || answer.CodeName == "UNKNOWN_SERVER_ERROR") {
 		return true
