@@ -64,6 +64,15 @@ func TopicMissing(topic string) string {
 	return fmt.Sprintf("The topic %q does not exist. Check its name, or create it and run this again.", topic)
 }
 
+// NoHealthyReplica returns the remedy for a partition whose replicas on these brokers are all unhealthy.
+func NoHealthyReplica(partition string, brokers []int32) string {
+	if len(brokers) != 1 {
+		return fmt.Sprintf("Only brokers %s have the records of partition %s, so bring them back with their data.", display.IDs(brokers), partition)
+	}
+	return fmt.Sprintf("Only broker %d has the records of partition %s, so bring it back with its data. If that disk is lost, "+
+		"start a broker with the same ID and a new disk: the partition is then empty, and can move.", brokers[0], partition)
+}
+
 // Remedy returns a sentence about correcting an error, empty if only the resource can know it.
 func Remedy(err error) string {
 	var rejected *kafkaapi.Error

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
@@ -31,8 +33,16 @@ func (p *operation) rejectUnhealthyReplicas(c comparison) {
 			"If the error stays, repair the broker, or leave it out of placement.brokers."
 	}
 
-	first := slices.Min(slices.Concat(slices.Collect(maps.Values(problems))...))
-	p.reject(checkUnhealthy, first, unhealthySummary, byReason(problems)+"\n\n"+remedy)
+	partitions := slices.Concat(slices.Collect(maps.Values(problems))...)
+	slices.Sort(partitions)
+	for _, number := range partitions {
+		if partition := c.Partitions[number]; slices.Equal(c.health.Unhealthy(c.Name, partition), partition.Replicas) {
+			remedy = diagnostics.NoHealthyReplica(strconv.Itoa(number), partition.Replicas)
+			break
+		}
+	}
+
+	p.reject(checkUnhealthy, partitions[0], unhealthySummary, byReason(problems)+"\n\n"+remedy)
 }
 
 // healthProblems returns the partitions, ascending, for each reason against their change.

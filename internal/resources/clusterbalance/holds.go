@@ -17,6 +17,7 @@ const (
 	heldByMove
 	heldByPermission
 	heldByHealth
+	heldByNoSource
 	heldBySize
 	heldByBrokers
 	heldByLag
@@ -28,6 +29,7 @@ var holdTexts = map[hold]string{
 		"or cancel it with kafka-reassign-partitions.sh --cancel.",
 	heldByPermission: `is hidden from the principal of this provider. Grant DESCRIBE on Topic "*".`,
 	heldByHealth:     "cannot move safely while it has an unhealthy replica (unhealthy_replica)",
+	heldByNoSource:   "has no healthy replica to copy from (unhealthy_replica)",
 	heldBySize:       "has an unknown size, so it could exceed max_bytes or fill a disk. Check its brokers.",
 	heldByBrokers: "has too few other brokers that accept replicas. Add, start or uncordon a broker, " +
 		"or lower the replication factor.",
@@ -73,6 +75,8 @@ func (w *work) holdOf(p *partition, accepting []int32) hold {
 		return heldByLag
 	case !p.isOn(w.goal.toEmpty):
 		return notHeld // the planner moves it only if its replicas are healthy and its size is known
+	case len(p.unhealthy) > 0 && len(p.unhealthy) == len(p.Replicas):
+		return heldByNoSource
 	case w.isTooUnhealthy(p):
 		return heldByHealth
 	case p.size < 0:
@@ -83,7 +87,7 @@ func (w *work) holdOf(p *partition, accepting []int32) hold {
 	return notHeld
 }
 
-// isTooUnhealthy reports whether Kafka has nothing to copy from, or would wait for an unhealthy replica that stays.
+// isTooUnhealthy reports whether Kafka would wait for an unhealthy replica that stays.
 // A replica on a broker that the cluster does not list also holds its partition if there are racks, because its rack
 // is unknown.
 func (w *work) isTooUnhealthy(p *partition) bool {
@@ -93,5 +97,5 @@ func (w *work) isTooUnhealthy(p *partition) bool {
 
 	staying := placement.Added(w.goal.toEmpty, p.unhealthy)
 	hasUnknownRack := len(w.racks) > 0 && slices.ContainsFunc(staying, func(id int32) bool { return !w.brokers[id].isListed })
-	return len(p.unhealthy) == len(p.Replicas) || hasUnknownRack || len(staying) > 0 && w.completion == placement.AllInSync
+	return hasUnknownRack || len(staying) > 0 && w.completion == placement.AllInSync
 }

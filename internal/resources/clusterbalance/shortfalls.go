@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
@@ -90,7 +91,7 @@ func (w *work) holdText(reason hold, partitions []*partition) string {
 		text += fmt.Sprintf(", like %d more,", len(partitions)-1)
 	}
 	text += " " + holdTexts[reason]
-	if reason != heldByHealth {
+	if reason != heldByHealth && reason != heldByNoSource {
 		return text
 	}
 
@@ -98,7 +99,12 @@ func (w *work) holdText(reason hold, partitions []*partition) string {
 	for _, id := range first.unhealthy {
 		causes = append(causes, w.health.Why(first.topic.Name, first.PartitionDescription, id))
 	}
-	return fmt.Sprintf("%s: %s. Apply again when its replicas are in sync.", text, strings.Join(causes, ", and "))
+
+	remedy := "Apply again when its replicas are in sync."
+	if reason == heldByNoSource {
+		remedy = diagnostics.NoHealthyReplica(first.String(), first.Replicas)
+	}
+	return fmt.Sprintf("%s: %s. %s", text, strings.Join(causes, ", and "), remedy)
 }
 
 // notDemoted names the demoted brokers that still lead a partition with another healthy replica.
@@ -117,6 +123,8 @@ func (w *work) notDemoted() []string {
 			reasons[placement.ByMoving.String()] = true
 		case !w.elects:
 			reasons["This cluster does not elect leaders on request. Use the tools of your platform."] = true
+		case p.isUnsettled && !w.isCordoned(w.next(p)):
+			reasons["A partition "+holdTexts[heldByLag]] = true
 		default:
 			reasons[placement.ByCordon.String()] = true
 		}

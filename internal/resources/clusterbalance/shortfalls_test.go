@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package clusterbalance
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+)
+
+func TestOnlyReplicaOnALostBrokerDoesNotGetInSync(t *testing.T) {
+	const wait = "Apply again when its replicas are in sync"
+	d := onBrokers(4, 1, []int32{3})
+	d.down = []int32{3}
+
+	w := d.decide(t, emptying(3))
+	expectSays(t, w, conditions{}, "t-0 has no healthy replica", "Only broker 3 has the records")
+	if text := strings.Join(w.shortfalls, " "); strings.Contains(text, wait) {
+		t.Error(text)
+	}
+
+	// A partition that only has to wait must not hide it.
+	d.lists, d.lagging, d.awaited = [][]int32{{1, 2, 3}, {3}}, []int32{2}, kafkaapi.AwaitsAll
+	expectSays(t, d.decide(t, emptying(3)), conditions{}, "t-0 cannot move safely", wait, "t-1 has no healthy replica")
+}
+
+func TestDemotionBlamesOnlyACordonThatExists(t *testing.T) {
+	for _, cordoned := range [][]int32{nil, {2}} {
+		d := onBrokers(2, 1, []int32{1, 2})
+		d.cordoned = cordoned
+		c := newCluster(d.reading(), nil)
+		for p := range c.partitions {
+			p.isUnsettled = true
+		}
+
+		w, err := decide(c, demoting(1), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, hasCordon := strings.Join(w.notDemoted(), " "), cordoned != nil
+		if strings.Contains(text, "cordon") != hasCordon || strings.Contains(text, "not certain yet. Apply again.") == hasCordon {
+			t.Errorf("With the cordoned brokers %v: %s", cordoned, text)
+		}
+	}
+}
