@@ -68,7 +68,7 @@ func (u *UnregisterBroker) ModifyPlan(ctx context.Context, req action.ModifyPlan
 	case config.BrokerID == nil:
 		resp.Diagnostics.AddError(unregisterBrokerFailure, brokerIDMissing)
 	case !u.run.Kafka.Abilities().UnregistersBrokers:
-		resp.Diagnostics.AddError(unregisterBrokerFailure, unsupported("UnregisterBroker", "Kafka 3.0 or later with KRaft"))
+		resp.Diagnostics.AddError(unregisterBrokerFailure, unsupported("UnregisterBroker", "Kafka 3.3 or later with KRaft"))
 	default:
 		resp.Diagnostics.Append(mayFail(explainNotRetired(ctx, u.run.Kafka, *config.BrokerID))...)
 	}

@@ -99,5 +99,5 @@ func TestUnregisterNeedsAnID(t *testing.T) {
 func TestUnregisterNamesTheKafkaThatHasIt(t *testing.T) {
 	h := newHarness(t, testbed.Shared(t))
 	h.Requests.Imitate(platformprofile.EventHubs)
-	h.Walk().PlanAction(unregisterBroker, values{"broker_id": absentBroker}).One(t).Expect(t, "UnregisterBroker", "Kafka 3.0 or later with KRaft")
+	h.Walk().PlanAction(unregisterBroker, values{"broker_id": absentBroker}).One(t).Expect(t, "UnregisterBroker", "Kafka 3.3 or later with KRaft")
 }
