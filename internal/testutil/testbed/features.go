@@ -39,6 +39,7 @@ var (
 	PromptMetadata     = Feature{"the faster metadata of KIP-1166", 4, 1, KRaft}
 	EligibleLeaders    = Feature{"eligible leader replicas by default", 4, 1, KRaft}
 	TwoPhaseCommit     = Feature{"the operation TwoPhaseCommit", 4, 1, KRaft}
+	ConfigsOfSnapshot  = Feature{"a start with the configs of the last snapshot", 4, 1, KRaft}
 	ShareGroups        = Feature{"share groups", 4, 2, KRaft}
 	StreamsGroups      = Feature{"streams groups", 4, 2, KRaft}
 	Cordons            = Feature{"cordoned log directories", 4, 3, KRaft}
