@@ -83,15 +83,17 @@ func (c *Client) CapsMinInSync() bool {
 
 // ConfigDialect has the ways in which versions of Kafka treat configs and quotas differently. risk.ConfigDialect
 // describes the fields.
-type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean, StoresZeroQuotas bool }
+type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean, StoresZeroQuotas, IgnoresSnapshotAtStart bool }
 
 // ConfigDialect returns how the cluster treats configs and quotas. Call it after a request has succeeded.
 func (c *Client) ConfigDialect() ConfigDialect {
-	const fetchOf35, fetchOf39 = 15, 17
+	const fetchOf35, fetchOf39, fetchOf41 = 15, 17, 18
 	return ConfigDialect{
 		HasZooKeeper:     c.Abilities().HasZooKeeper,
 		IgnoresUnclean:   c.Abilities().AssignsToFenced && !c.transport.Offers(apiFetch, fetchOf39),
 		StoresZeroQuotas: c.Abilities().HasZooKeeper || !c.transport.Offers(apiFetch, fetchOf35),
+
+		IgnoresSnapshotAtStart: !c.transport.IsKRaft() || !c.transport.Offers(apiFetch, fetchOf41),
 	}
 }
 

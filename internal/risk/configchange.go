@@ -29,6 +29,9 @@ type ConfigDialect struct {
 	IgnoresUnclean bool
 	// StoresZeroQuotas says that a quota of 0 or less is accepted, as with ZooKeeper and with KRaft before Kafka 3.5.
 	StoresZeroQuotas bool
+	// IgnoresSnapshotAtStart says that a broker does not start with the dynamic configs of its last metadata
+	// snapshot, as with ZooKeeper and before Kafka 4.1 (KAFKA-17431).
+	IgnoresSnapshotAtStart bool
 }
 
 // ConfigChange has the effective configs of a topic or a broker before and after a planned change.

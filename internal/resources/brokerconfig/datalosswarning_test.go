@@ -53,7 +53,7 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 				}
 				warnings := h.Plan(r, config).Diagnostics
 				if c.lines == nil {
-					warnings.None(t)
+					withoutReturning(warnings).None(t)
 					return
 				}
 				got := warnings.Warning(t, "Records of topic \""+topic)
