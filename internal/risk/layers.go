@@ -287,12 +287,16 @@ func inResult[T Effect | loweredLimit](
 	c Inheritance, broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
 ) iter.Seq2[[]Edit, T] {
 	return func(yield func([]Edit, T) bool) {
-		all := combinations(c.Others, broker)
-		for _, found := range judge(with(all[len(all)-1], c.Planned)) {
-			needed := slices.IndexFunc(all, func(others []Edit) bool {
-				return slices.ContainsFunc(judge(with(others, c.Planned)), func(other T) bool { return isWithin(found, other) })
-			})
-			if !yield(with(all[needed], c.Planned), found) {
+		for _, found := range judge(c.allEdits()) {
+			var needed []Edit
+			for _, others := range combinations(c.Others, broker) {
+				needed = with(others, c.Planned)
+				if slices.ContainsFunc(judge(needed), func(other T) bool { return isWithin(found, other) }) {
+					break
+				}
+			}
+
+			if !yield(needed, found) {
 				return
 			}
 		}
