@@ -122,9 +122,6 @@ func PresentValues(key Key, lines []string) string {
 
 // Replaced returns the warning after a Drift, with a line for each value that it has replaced.
 func Replaced(key Key, lines []string) diag.Diagnostics {
-	if len(lines) == 0 {
-		return nil
-	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Apply replaced changes to "+key.String(),
 		"These values were changed outside Terraform since the last refresh. Apply replaced them:\n\n"+
 			strings.Join(lines, "\n")+"\n\nTo restore a value, declare it.")}

@@ -93,3 +93,15 @@ func TestApprovedChangesPassInBothOrders(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicasBelowAMinimumOfTheSameApplyGetAWarning(t *testing.T) {
+	h := acctest.NewHarness(t, own.Cluster(t))
+	name := h.Cluster.UniqueTopic(t, 1, 3)
+	fewer := values{"topic": name, "replication_factor": 2}
+	minimum := h.Plan(h.Resource(topicConfig), ofTopic(name, configs{"min.insync.replicas": "3"}))
+	replicas := h.Plan(h.Resource(topicAssignment), fewer.With("topic", acctest.Unknown))
+
+	w := h.ApplyWalk()
+	w.Apply(minimum, nil).NoErrors(t)
+	w.Apply(replicas, fewer).Warning(t, fmt.Sprintf("Topic %q gets fewer replicas", name)).Expect(t, "Partition 0 gets 2 replicas")
+}

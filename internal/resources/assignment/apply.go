@@ -64,7 +64,6 @@ func (p *Part) apply(ctx context.Context, change Change) (Result, diag.Diagnosti
 	if !a.prepare(ctx) {
 		return a.unchanged(), a.diags
 	}
-	p.run.MarkWritten(runstate.AssignmentKey(a.Topic))
 	if a.byCount {
 		result := a.applyCount(ctx)
 		return result, a.diags
@@ -135,6 +134,10 @@ func (a *applying) prepare(ctx context.Context) bool {
 	}
 	if ok {
 		a.recheck(ctx, c)
+	}
+	if !a.diags.HasError() && len(c.changed()) > 0 {
+		a.run.MarkWritten(runstate.AssignmentKey(a.Topic))
+		a.warnOfRaisedMinimum(c)
 	}
 	return !a.diags.HasError()
 }

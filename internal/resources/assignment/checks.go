@@ -53,6 +53,8 @@ type comparison struct {
 	// permission that is missing to read it.
 	minInSync    int
 	minInSyncErr error
+	// presentMinInSync is higher than minInSync if this apply has raised the value.
+	presentMinInSync int
 	// sizes are the bytes of one replica of each partition, -1 if unknown.
 	sizes []int64
 	// copied has the bytes that each replica has now.
@@ -76,7 +78,7 @@ func (p *operation) compare(ctx context.Context, s snapshot, wanted, before plac
 			p.diags.AddError(fmt.Sprintf("Cannot check the planned replicas of topic %q", p.Topic), explain(err))
 			return c, false
 		}
-		c.minInSync = p.run.ApplyFacts().ReviewedMinimum(ctx, p.Topic, c.minInSync)
+		c.presentMinInSync, c.minInSync = c.minInSync, p.run.ApplyFacts().ReviewedMinimum(ctx, p.Topic, c.minInSync)
 	}
 
 	dirs := p.readLogDirs(ctx, c)

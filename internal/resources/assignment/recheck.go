@@ -4,7 +4,9 @@ package assignment
 
 import (
 	"context"
+	"fmt"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -31,6 +33,20 @@ func (a *applying) recheck(ctx context.Context, c comparison) {
 		changes = append(changes, change)
 	}
 	a.diags.Append(a.run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Takeover, Changes: changes})...)
+}
+
+// warnOfRaisedMinimum warns if a partition gets fewer replicas than a min.insync.replicas of this apply. A plan with
+// unknown values has not shown that.
+func (a *applying) warnOfRaisedMinimum(c comparison) {
+	below := c.fewerReplicas(c.presentMinInSync)
+	if len(below) == 0 || a.skips(checkMinInSync) {
+		return
+	}
+
+	a.diags.AddWarning(fmt.Sprintf("Topic %q gets fewer replicas than min.insync.replicas", a.Topic), fmt.Sprintf(
+		"Partition %d gets %s, and this apply has raised min.insync.replicas to more than that. "+
+			"Kafka cannot keep that many copies of a record. Declare more replicas, or a lower minimum.",
+		below[0], display.Count(len(c.wanted[below[0]]), "replica")))
 }
 
 // recheckCount is recheck for a change without replica lists.
