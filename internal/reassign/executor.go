@@ -97,6 +97,9 @@ type Job struct {
 	// OnlyWaits is for the reassignments of other tools: the job changes nothing, and ends when they have ended or have
 	// another target.
 	OnlyWaits bool
+	// OnlyCounts is for reassignments of an earlier apply that cannot end, because a broker is down. The job changes
+	// nothing and returns at once. They then count for Settings.MaxMovesPerBroker whenever they copy data.
+	OnlyCounts bool
 	// Optional are the partitions whose copies must stay below placement.FillLimit.
 	Optional map[int32]bool
 	// KeepsCounts lets Kafka reject a move that changes the number of replicas, which gives ErrMoved. The controller

@@ -95,3 +95,22 @@ func TestSlowReadingListsTheBrokersAgain(t *testing.T) {
 		}
 	})
 }
+
+// Each round of a balance names the reassignments that cannot end.
+func TestCountedMoveCountsOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := New(&scripted{at: after(map[int]kafkaapi.TopicState{1: flight()})}, Settings{})
+		moves := swap()
+		moves[0].InFlight = true
+		for _, topic := range []string{"a", "b", "a"} {
+			if _, err := e.Run(t.Context(), Job{Topic: topic, Moves: moves, OnlyCounts: true}); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		idle(t, e)
+		if copies := newLoop(e).slotsOf(e.detached).load[3]; copies != 2 {
+			t.Errorf("Broker 3 has %d copies of 2 topics", copies)
+		}
+	})
+}

@@ -93,6 +93,9 @@ func (l *loop) acceptJobs() bool {
 	if len(l.newJobs) > 0 {
 		l.pause, l.lastRead, l.failedReads = firstPoll, time.Now(), 0
 	}
+	for _, j := range l.newJobs {
+		l.detached = slices.DeleteFunc(l.detached, j.takesOver)
+	}
 	l.jobs, l.newJobs = append(l.jobs, l.newJobs...), nil
 	return true
 }

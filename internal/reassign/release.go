@@ -26,7 +26,8 @@ func (l *loop) isReleaseDue() bool {
 
 // release removes the throttle that no reassignment needs any more, and lets the jobs return that have ended.
 func (l *loop) release(ctx context.Context) {
-	needed, later := l.inProgress(), []*task{}
+	var later []*task
+	needed := slices.DeleteFunc(l.inProgress(), func(t *task) bool { return t.onlyCounts }) // no job would note their rates
 	for _, t := range l.tasksIn(waiting) {
 		if t.throttled {
 			needed = append(needed, t)

@@ -33,7 +33,8 @@ func (l *loop) slotsOf(inProgress []*task) slots {
 
 	m := l.meter.last
 	for _, t := range inProgress {
-		if t.IsForeign || t.confirmations > 0 {
+		isOwn := !t.IsForeign || t.onlyCounts && t.mayCopy(m, l.settings)
+		if !isOwn || t.confirmations > 0 {
 			continue
 		}
 

@@ -157,12 +157,16 @@ func (w *stallWatch) isDry(d time.Duration) bool {
 // mayCopy reports whether a reassignment that has stalled, or waits for a broker, may still load its brokers. A starved
 // one does as soon as its throttle allows it.
 func (t *task) mayCopy(m measurement, s Settings) bool {
-	receives := func(id int32) bool {
+	isDry := t.watch.isDry(max(s.StallTimeout/2, downTimeout)) // a throttled copy pauses between its fetches
+	return t.hasReceiver(m) && (!isDry || t.watch.starved != nil)
+}
+
+// hasReceiver reports whether a new replica on a live broker has yet to catch up with a leader.
+func (t *task) hasReceiver(m measurement) bool {
+	return t.seen.Leader >= 0 && slices.ContainsFunc(t.Adding(), func(id int32) bool {
 		_, down := m.down[id]
 		return !down && !slices.Contains(t.seen.InSyncReplicas, id)
-	}
-	isDry := t.watch.isDry(max(s.StallTimeout/2, downTimeout)) // a throttled copy pauses between its fetches
-	return t.seen.Leader >= 0 && slices.ContainsFunc(t.Adding(), receives) && (!isDry || t.watch.starved != nil)
+	})
 }
 
 // sampleOf adds up the sizes of the new replicas. It is unknown if the leader did not report its
@@ -201,6 +205,9 @@ func (w *stallWatch) findDown(t *task, m measurement, now time.Time) {
 			break
 		}
 	}
+	if t.onlyCounts && t.hasReceiver(m) {
+		reason = "" // others wait only for its copies to live brokers, so their progress decides
+	}
 	if reason != w.downReason {
 		w.downReason, w.downSince = reason, since
 	}
@@ -215,6 +222,9 @@ func (t *task) judgeStall(now time.Time, m measurement, s Settings) {
 	// that seems to be done needs no broker any more.
 	if w.lastProgress.IsZero() || t.confirmations > 0 {
 		return
+	}
+	if t.onlyCounts { // if nothing arrives, it must lose its slots before its stall rejects others
+		s.StallTimeout = max(s.StallTimeout, 2*downTimeout)
 	}
 	w.forget(now.Add(-s.StallTimeout / 2))
 	if w.downReason == "" { // the next measurement shows that the broker is back

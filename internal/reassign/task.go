@@ -40,10 +40,14 @@ type activeJob struct {
 }
 
 func newActiveJob(ctx context.Context, job Job) *activeJob {
+	if job.OnlyCounts {
+		job.OnlyWaits, job.Detach = true, true
+	}
+
 	j := &activeJob{Job: job, ctx: ctx, done: make(chan struct{})}
 	for _, m := range job.Moves {
 		m.Topic, m.IsForeign = job.Topic, m.IsForeign || job.OnlyWaits
-		t := &task{Move: m, job: j, size: -1, seen: kafkaapi.PartitionDescription{Leader: -1}}
+		t := &task{Move: m, job: j, onlyCounts: job.OnlyCounts, size: -1, seen: kafkaapi.PartitionDescription{Leader: -1}}
 		if m.InFlight {
 			t.stage = inFlight
 		}
@@ -60,6 +64,11 @@ func newActiveJob(ctx context.Context, job Job) *activeJob {
 // in returns the job's tasks of a stage.
 func (j *activeJob) in(s stage) []*task {
 	return slices.DeleteFunc(slices.Clone(j.tasks), func(t *task) bool { return t.stage != s })
+}
+
+// takesOver reports whether the job has a reassignment that was only counted so far. It must not count twice.
+func (j *activeJob) takesOver(t *task) bool {
+	return t.onlyCounts && t.Topic == j.Topic && slices.ContainsFunc(j.Moves, func(m Move) bool { return m.Partition == t.Partition })
 }
 
 // finished returns whether nothing is left to do. A detached job is done when its reassignments are
@@ -106,6 +115,8 @@ type task struct {
 	Move
 	job   *activeJob
 	stage stage
+	// onlyCounts: it is left alone like one of another tool, but needs slots. See Job.OnlyCounts.
+	onlyCounts bool
 	// rejection is why the reassignment was not accepted. In stage inFlight no broker has said so:
 	// the response was lost, and the next poll shows whether it was accepted.
 	rejection error

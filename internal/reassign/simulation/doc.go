@@ -28,5 +28,6 @@
 //	wayout_test.go              the last applies, which follow the advice of errors until the plan is empty
 //	ending_test.go              the measure that these applies lower, and a cluster whose shares change
 //	lag_test.go                 moves that end just before an apply, while brokers still show them
+//	stranded_test.go            a move of an earlier apply that cannot end, and still copies
 //	balance_invariants_test.go  what must hold for a balance
 package simulation

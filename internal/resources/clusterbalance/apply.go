@@ -158,6 +158,10 @@ func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
 
 // move makes the moves of a round, and then waits for those of other tools.
 func (a *applying) move(ctx context.Context, w *work) {
+	if a.await(ctx, w.countJobs()); a.diags.HasError() {
+		return
+	}
+
 	results := a.runJobs(ctx, w.jobs())
 	results.addRunning(a.moving)
 	a.rates = results.rates(a.rates, w.rates)
@@ -174,7 +178,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 	}
 }
 
-// await waits for reassignments of other tools. It changes no topic, so it takes no lock.
+// await runs jobs that change no topic, so it takes no lock.
 func (a *applying) await(ctx context.Context, jobs []reassign.Job) {
 	if len(jobs) == 0 {
 		return

@@ -91,11 +91,20 @@ func (w *work) follows(p *partition) bool {
 }
 
 // waitJobs returns a job of the executor for each topic with reassignments to follow.
-func (w *work) waitJobs() (jobs []reassign.Job) {
-	for _, t := range w.topics {
-		job := reassign.Job{Topic: t.Name, TopicID: t.ID, OnlyWaits: true}
+func (w *work) waitJobs() []reassign.Job { return w.jobsLike(reassign.Job{OnlyWaits: true}, w.follows) }
+
+// countJobs returns a job of the executor for each topic with own reassignments that an apply does not resume.
+// They may still copy to their live brokers.
+func (c *cluster) countJobs() []reassign.Job {
+	return c.jobsLike(reassign.Job{OnlyCounts: true}, func(p *partition) bool { return p.isMoving && p.isOwn && !c.canEnd(p) })
+}
+
+// jobsLike returns a copy of a job for each topic with selected reassignments in progress.
+func (c *cluster) jobsLike(job reassign.Job, selects func(*partition) bool) (jobs []reassign.Job) {
+	for _, t := range c.topics {
+		job.Topic, job.TopicID, job.Moves = t.Name, t.ID, nil
 		for _, p := range t.partitions {
-			if w.follows(p) {
+			if selects(p) {
 				job.Moves = append(job.Moves, p.moveTo(p.target))
 			}
 		}
