@@ -148,7 +148,7 @@ func (a *admission) admit(tasks []*task, now time.Time) (admitted []*task) {
 			continue
 		}
 
-		if hasRoom, reason := a.hasRoom(t, now); hasRoom {
+		if hasRoom, reason := a.hasRoom(t); hasRoom {
 			admitted = append(admitted, t)
 		} else if reason != nil {
 			a.refuse(t, reason)

@@ -114,3 +114,61 @@ func TestCountedMoveCountsOnce(t *testing.T) {
 		}
 	})
 }
+
+// Each poll after the submission shows other replicas, but none succeeds for a while.
+func TestAnotherToolIsBlamedAfterAWholeTimeoutOfReadings(t *testing.T) {
+	const outage = 40 * time.Second
+
+	for name, fails := range map[string]bool{"the list fails": true, "the list is late": false} {
+		synctest.Test(t, func(t *testing.T) {
+			start := time.Now()
+			kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: rest(1, 2)})}
+			kafka.listing = func(reading int) error {
+				if left := outage - time.Since(start); reading > 3 && left > 0 {
+					if fails {
+						return kafkaapi.ErrBrokerUnavailable
+					}
+					<-time.After(left)
+				}
+				return nil
+			}
+
+			_, err := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: swap()})
+			if seen := time.Since(start) - outage; err == nil || (seen-divergedTimeout).Abs() > 5*time.Second {
+				t.Errorf("If %s, after %s of readings: %v", name, seen, err)
+			}
+		})
+	}
+}
+
+// Broker 3 goes down while the list hangs. That is the poll of the round, or the one that a slow poll has caused.
+func TestNothingStartsOnTheReadingsBeforeALateList(t *testing.T) {
+	for name, delays := range map[string]map[int]time.Duration{
+		"the first poll":  {1: time.Minute},
+		"the second poll": {1: 2 * maxReadAge, 2: time.Minute},
+		"the third poll":  {1: 2 * maxReadAge, 2: 5 * maxReadAge, 3: time.Minute},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			kafka := fencedLater{&scripted{at: after(map[int]kafkaapi.TopicState{1: rest(1)})}, time.Now().Add(time.Minute / 2)}
+			kafka.listing = func(reading int) error { <-time.After(delays[reading]); return nil }
+
+			o, _ := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: []Move{{From: []int32{1}, To: []int32{3}}}})
+			if len(kafka.submitted) > 0 || len(o.Rejected) != 1 {
+				t.Errorf("If %s is late, the submissions are %v", name, kafka.submitted)
+			}
+		})
+	}
+}
+
+func TestMoveStartsAlthoughEachPollIsSlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithTimeout(t.Context(), time.Hour)
+		defer stop()
+		kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: rest(1, 2)})}
+		kafka.listing = func(int) error { <-time.After(10 * time.Second); return nil }
+
+		if _, err := New(kafka, Settings{}).Run(ctx, Job{Topic: "orders", Moves: swap(), Detach: true}); err != nil || len(kafka.submitted) != 1 {
+			t.Errorf("The submissions are %v: %v", kafka.submitted, err)
+		}
+	})
+}

@@ -20,6 +20,8 @@ const (
 	// firstPoll and lastPoll are the shortest and the longest pause between two polls.
 	firstPoll = 50 * time.Millisecond
 	lastPoll  = 1500 * time.Millisecond
+	// maxPollGap is the most time that one successful poll adds to the timeouts of a task.
+	maxPollGap = 2 * lastPoll
 	// After an interrupt, requests in progress may continue for grace: if a write were cut off, its
 	// effect would be unknown. Then the clean-up has cancelTimeout and releaseTimeout.
 	grace          = 5 * time.Second
@@ -40,6 +42,8 @@ type loop struct {
 	pause time.Duration
 	// notBefore is the earliest time of the next poll, even if a job wakes the loop.
 	notBefore time.Time
+	// polledAt is when the last poll ended, with any result.
+	polledAt time.Time
 	// The results of the last poll by topic. lastRead is when a poll last succeeded, failedReads
 	// how many have failed since.
 	states      map[string]kafkaapi.TopicState
@@ -62,7 +66,7 @@ type loop struct {
 func newLoop(e *Executor) *loop {
 	now, interval := time.Now(), min(measureInterval, e.settings.StallTimeout/3)
 	return &loop{
-		Executor: e, notBefore: now.Add(gatherTime),
+		Executor: e, polledAt: now, notBefore: now.Add(gatherTime),
 		meter: meter{interval: interval, next: now.Add(interval), lastBegan: now, loggedAt: now},
 	}
 }
@@ -145,7 +149,9 @@ func (l *loop) hasJustArrived(t *task) bool {
 // runRound reads the topics of all jobs, and then takes the next step of each partition.
 func (l *loop) runRound(ctx, round context.Context) {
 	awaitFirstReads := l.startFirstReads(round)
+	began := time.Now()
 	now := l.read(round)
+	l.skipUnseenTime(now)
 	l.notBefore = now.Add(gatherTime)
 	l.measure(ctx, now)
 	ended := map[*activeJob]error{}
@@ -161,7 +167,7 @@ func (l *loop) runRound(ctx, round context.Context) {
 	if cancelled := l.end(ctx, round, ended); cancelled {
 		f = facts{} // replicas have left their directories
 	}
-	l.submit(round, f, now)
+	l.submit(round, f, began)
 	if l.isReleaseDue() {
 		l.release(round)
 	}
@@ -185,6 +191,25 @@ func (l *loop) read(round context.Context) time.Time {
 		}
 	}
 	return now
+}
+
+// skipUnseenTime takes the time of a failed or late poll out of the timeouts of all tasks. Their problems may have ended
+// meanwhile, and a late list of reassignments comes with old metadata.
+func (l *loop) skipUnseenTime(now time.Time) {
+	for _, t := range slices.Concat(l.tasksIn(waiting), l.inProgress()) {
+		unseen := now.Sub(l.polledAt)
+		if readError(l.states[t.Topic]) == nil {
+			unseen = max(unseen-maxPollGap, 0)
+		}
+
+		w := &t.watch
+		for _, since := range []*time.Time{&t.divergedSince, &t.hold.since, &w.downSince, &w.lastProgress, &w.measuredAt} {
+			if !since.IsZero() {
+				*since = since.Add(min(unseen, now.Sub(*since)))
+			}
+		}
+	}
+	l.polledAt = now
 }
 
 // readStates describes topics and their reassignments, by name. It notes those of the whole cluster.

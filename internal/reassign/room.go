@@ -110,7 +110,7 @@ func newQueues(g *gate, waitingTasks []*task) queues {
 }
 
 // hasRoom asks the gate whether a task may start now. If waiting will not help, it returns the reason.
-func (a *admission) hasRoom(t *task, now time.Time) (bool, error) {
+func (a *admission) hasRoom(t *task) (bool, error) {
 	if a.isMoving(t) {
 		return true, nil
 	}
@@ -126,7 +126,7 @@ func (a *admission) hasRoom(t *task, now time.Time) (bool, error) {
 		switch space, tooLarge := a.gate.judge(id, t.ceiling, size); {
 		case space == spaceUnknown: // ready has decided that it may start unchecked, and warnOfDisks says so
 		case belowLimit == spaceSuffices:
-		case a.sendsBefore(id, t), now.Sub(a.lastDeparture[id]) < a.patience(space == spaceSuffices):
+		case a.sendsBefore(id, t), a.facts.at.Sub(a.lastDeparture[id]) < a.patience(space == spaceSuffices):
 			return false, nil
 		case space == spaceLacks && a.isBusy(id):
 			return false, nil // the directories of its new replicas are only certain when these copies have ended

@@ -266,3 +266,24 @@ func TestCopyAboveTheLimitWaitsForASenderOfItsBatch(t *testing.T) {
 		}
 	}
 }
+
+// Broker 3 has just lost a replica, and deletes its files while the first list of reassignments hangs.
+func TestReadingBeforeALateListDoesNotEndTheWaitForSpace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start, kafka := time.Now(), &scripted{}
+		untilSubmitted(kafka, swap()[0], func() kafkaapi.TopicState { return rest(1, 2) })
+		kafka.listing = func(int) error { <-time.After(deletionTime - time.Since(start)); return nil }
+		kafka.dirs = func(_ context.Context, id int32) kafkaapi.BrokerLogDirs {
+			if id != 3 {
+				return onVolume(id, 500, map[string]map[int32]int64{"orders": {0: 100}})
+			}
+			return onVolume(id, 200*int64(time.Since(start)/time.Minute), nil)
+		}
+
+		e := New(kafka, Settings{StallTimeout: time.Minute})
+		e.lastDeparture[3] = start
+		if o, err := e.Run(t.Context(), Job{Topic: "orders", Moves: swap()}); len(o.Done) != 1 {
+			t.Errorf("%s, %v", saidBy(o), err)
+		}
+	})
+}

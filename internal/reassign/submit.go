@@ -18,12 +18,19 @@ const maxReadAge = time.Second
 
 // submit checks the next reassignments, sets their throttle and submits them. It also sets the throttle of
 // reassignments that were in progress before their job. f may have been read in this round.
+// polled is when the poll began, because one of its two responses can be that old.
 func (l *loop) submit(round context.Context, f facts, polled time.Time) {
 	batch, f := l.next(round, f)
 	l.setThrottle(round, batch)
 	batch = slices.DeleteFunc(batch, func(t *task) bool { return t.stage != waiting || t.job.ctx.Err() != nil })
-	if len(batch) > 0 && (time.Since(polled) > maxReadAge || f.isOlderThan(maxReadAge)) {
-		batch, f = l.checkAgain(round, batch, f)
+
+	// The allowed age doubles, so that moves also start on a cluster that is always slow.
+	for age := maxReadAge; len(batch) > 0 && (time.Since(polled) > age || f.isOlderThan(age)); age *= 2 {
+		if f.isOlderThan(maxReadAge) {
+			f = l.readFacts(round, l.brokersToAsk(batch), l.listed)
+		}
+		polled = time.Now() // the poll comes last, because it is usually quick
+		batch = l.checkAgain(round, batch, f)
 	}
 	if len(batch) == 0 || round.Err() != nil {
 		return
@@ -87,12 +94,9 @@ func (l *loop) candidates(s slots) (tasks []*task) {
 	return tasks
 }
 
-// checkAgain reads the cluster once more, and returns the tasks of a batch that may still start. It is for a
-// round in which a slow broker has delayed the submission. The poll comes last, because it is quick.
-func (l *loop) checkAgain(round context.Context, batch []*task, f facts) ([]*task, facts) {
-	if f.isOlderThan(maxReadAge) {
-		f = l.readFacts(round, l.brokersToAsk(batch), l.listed)
-	}
+// checkAgain polls once more, and returns the tasks of a batch that may still start. It is for a
+// round in which a slow broker has delayed the submission.
+func (l *loop) checkAgain(round context.Context, batch []*task, f facts) []*task {
 	l.readAgain(round, batch)
 
 	var unchanged []*task
@@ -107,7 +111,7 @@ func (l *loop) checkAgain(round context.Context, batch []*task, f facts) ([]*tas
 	}
 
 	// A partition with a new leader needs a slot of that broker.
-	return l.slotsOf(l.inProgress()).take(l.newAdmission(f).admit(unchanged, time.Now())), f
+	return l.slotsOf(l.inProgress()).take(l.newAdmission(f).admit(unchanged, time.Now()))
 }
 
 // isUndisturbed reports whether the last poll shows that no other tool is moving the partition to other

@@ -126,9 +126,10 @@ type task struct {
 	// throttled: Kafka has its throttle, or setting it failed.
 	throttled bool
 	// confirmations counts the polls in a row that saw the task done, or its partition moved by another
-	// tool while it waits. lastOnCourse is when it was last seen done or moving.
+	// tool while it waits.
 	confirmations int
-	lastOnCourse  time.Time
+	// divergedSince is the first of the polls in a row that saw it neither done nor moving, or zero.
+	divergedSince time.Time
 	// size is that of one replica when it was last known, -1 if it never was.
 	size    int64
 	ceiling Ceiling
@@ -193,11 +194,13 @@ func (t *task) update(state kafkaapi.TopicState, now time.Time) (over bool, err 
 	}
 	t.watch.poll(t, now)
 	if position != diverged {
-		t.lastOnCourse = now
+		t.divergedSince = time.Time{}
+	} else if t.divergedSince.IsZero() {
+		t.divergedSince = now
 	}
 	if position != arrived {
 		t.confirmations = 0
-		if now.Sub(t.lastOnCourse) > divergedTimeout {
+		if position == diverged && now.Sub(t.divergedSince) > divergedTimeout {
 			return false, t.diverged(state)
 		}
 		return false, nil
@@ -233,7 +236,6 @@ func (t *task) checkFormer(state kafkaapi.TopicState) (over bool) {
 // submitted begins to watch a reassignment that the brokers have accepted.
 func (t *task) submitted(now time.Time) {
 	t.stage, t.rejection = inFlight, nil
-	t.lastOnCourse = now
 	t.watch = stallWatch{
 		lastProgress: now,
 		lastCopied:   now,

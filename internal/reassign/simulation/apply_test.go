@@ -25,7 +25,8 @@ import (
 func TestExecutorKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, func(_ *testing.T, d dice) *cluster { return simulate(d) },
 		"submissions", "cancellations", "interrupts", "stalls", "rejections", "resumed moves", "drops", "copies above 90 %",
-		"copies beside those of others", "copies to a broker that never reported", "stray logs", "brokers with equal empty disks")
+		"copies beside those of others", "copies to a broker that never reported", "stray logs", "brokers with equal empty disks",
+		"late lists")
 }
 
 func TestPlanOfSeveralTopicsHasTheVerdictOfItsApply(t *testing.T) {
@@ -266,8 +267,13 @@ func (c *cluster) chooseReplicas(ctx context.Context, r *resource) {
 	limited, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	health := kafkaapi.NewHealth(brokers, c.DescribeLogDirs(limited, live, kafkaapi.EveryReplica()))
+	asked := time.Now()
 	state := c.DescribeTopicStates(ctx, []string{r.topic})[0]
 	if state.Err != nil || state.MovesErr != nil {
+		return
+	}
+	if time.Since(asked) > 0 { // the list was late, and checkChoice judges by the present health
+		c.chooseReplicas(ctx, r)
 		return
 	}
 
@@ -327,6 +333,7 @@ func (c *cluster) job(r *resource) (job reassign.Job, complete bool) {
 func (c *cluster) checkOutcome(job reassign.Job, outcome reassign.Outcome, err error) {
 	defer c.look()()
 	c.counts["rejections"] += len(outcome.Rejected)
+	c.checkBlame(fmt.Sprint(err))
 
 	stalled, hasStalled := errors.AsType[*reassign.StalledError](err)
 	switch {

@@ -223,6 +223,7 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 		c.recognize(p, a.settings.ThrottleBytesPerSecond)
 	}
 
+	c.checkBlame(failure)
 	c.checkUnreadAreNamed(said.String())
 	if !c.hasFaults && len(said.Errors()) == 0 {
 		c.checkAwaited()

@@ -201,5 +201,5 @@ func (c *cluster) isQuiet() bool {
 	isSilent := func(b *broker) bool { return isNow(b.silent) }
 
 	return len(c.events) == 0 && !slices.ContainsFunc(c.partitions, isBusy) && !slices.ContainsFunc(c.brokers, isSilent) &&
-		!slices.ContainsFunc([]time.Time{c.listFails, c.metadataFails, c.writesAreSlow, c.responsesAreLost}, isNow)
+		!slices.ContainsFunc([]time.Time{c.listFails, c.listHangs, c.metadataFails, c.writesAreSlow, c.responsesAreLost}, isNow)
 }

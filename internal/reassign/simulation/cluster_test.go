@@ -38,7 +38,7 @@ type cluster struct {
 	// lag is how far the broker is behind that answers Metadata and describes the configs of topics.
 	lag time.Duration
 	// These are the times until which requests fail or are slow.
-	listFails, metadataFails, writesAreSlow, responsesAreLost time.Time
+	listFails, listHangs, metadataFails, writesAreSlow, responsesAreLost time.Time
 
 	// growth has, for each second so far, the sum of the bytes that the apply cannot foresee.
 	growth []int64

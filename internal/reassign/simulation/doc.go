@@ -18,6 +18,7 @@
 //
 //	apply_test.go    the applies of a seed
 //	plan_test.go     the plan of several topics for one tight broker, and its apply
+//	late_test.go     fixed clusters that recover while the list of reassignments is late
 //	starved_test.go  fixed clusters whose traffic uses up the throttle
 //
 // The test of the balance refreshes, plans and applies the resource through the plugin protocol:

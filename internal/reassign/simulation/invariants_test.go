@@ -249,6 +249,13 @@ func (c *cluster) checkStall(p *partition, reason string) {
 	}
 }
 
+// checkBlame fails if an error blames another tool, and there is none.
+func (c *cluster) checkBlame(failure string) {
+	if strings.Contains(failure, "another tool has") && !c.meddled {
+		c.violate("another tool is blamed only for its moves", failure)
+	}
+}
+
 // wasCatchingUp reports whether a copy that the apply waits for gained every second until the timeout. A low rate can
 // make it that slow, and the apply must not give it up.
 func (c *cluster) wasCatchingUp() bool {

@@ -51,8 +51,22 @@ func (c *cluster) RegisteredBrokers(context.Context) (all []kafkaapi.Broker, com
 	return all, true, nil
 }
 
-func (c *cluster) AllReassignments(context.Context) (all map[string]map[int32]kafkaapi.Reassignment, err error) {
+func (c *cluster) AllReassignments(ctx context.Context) (all map[string]map[int32]kafkaapi.Reassignment, err error) {
+	unlock := c.look()
+	delay := time.Until(c.listHangs)
+	unlock()
+	if delay > 0 {
+		pause(ctx, delay)
+	}
+
 	defer c.look()()
+	if delay > 0 {
+		c.counts["late lists"]++
+		if ctx.Err() != nil {
+			c.listFails = slices.MaxFunc([]time.Time{c.listFails, time.Now()}, time.Time.Compare) // the caller has no list
+			return nil, ctx.Err()
+		}
+	}
 	if isNow(c.listFails) {
 		return nil, kafkaapi.ErrBrokerUnavailable
 	}
@@ -66,13 +80,14 @@ func (c *cluster) AllReassignments(context.Context) (all map[string]map[int32]ka
 	return all, nil
 }
 
+// DescribeTopicStates returns when the list has arrived. The metadata is that old.
 func (c *cluster) DescribeTopicStates(ctx context.Context, names []string) (all []kafkaapi.TopicState) {
+	topics := c.DescribeTopics(ctx, names)
 	moving, err := c.AllReassignments(ctx)
-	defer c.look()()
 
-	for _, name := range names {
+	for _, topic := range topics {
 		all = append(all, kafkaapi.TopicState{
-			TopicDescription: c.describe(name), Moving: moving[name], AllMoving: moving, MovesErr: err, Awaited: c.awaited,
+			TopicDescription: topic, Moving: moving[topic.Name], AllMoving: moving, MovesErr: err, Awaited: c.awaited,
 		})
 	}
 	return all

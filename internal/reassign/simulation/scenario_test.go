@@ -139,7 +139,7 @@ func (c *cluster) addPartition(topic string, number int32, replicas []int32, siz
 func (c *cluster) addFaults(d dice, limit int) {
 	faults := []func(dice, time.Time){
 		c.stopBroker, c.crashBroker, c.pauseBroker, c.silenceBroker, c.failDirectory, c.holdReplica, c.writeBurst, c.failReads,
-		c.disturbWrites, c.meddle, c.copyToTightDisk,
+		c.delayList, c.disturbWrites, c.meddle, c.copyToTightDisk,
 	}
 	for range d.IntN(limit) {
 		c.hasFaults = true
@@ -224,6 +224,12 @@ func (c *cluster) writeBurst(d dice, when time.Time) {
 func (c *cluster) failReads(d dice, when time.Time) {
 	which, until := oneOf(d, &c.listFails, &c.listFails, &c.metadataFails), when.Add(d.seconds(2, 30))
 	c.at(when, func() { *which = until })
+}
+
+// delayList holds back the list of reassignments, as a controller does that is being replaced.
+func (c *cluster) delayList(d dice, when time.Time) {
+	until := when.Add(d.seconds(2, 60))
+	c.at(when, func() { c.listHangs = until })
 }
 
 // silenceBroker makes a broker unreachable for the provider, for a moment or for longer than any stall_timeout.
