@@ -337,6 +337,7 @@ func (c *cluster) checkDemoted() {
 func (c *cluster) checkEmptyPlan(r *review) {
 	defer c.look()()
 	c.counts["empty plans"]++
+	c.checkTolerance(r.goal)
 
 	if slices.ContainsFunc(r.toEmpty, c.hasReplicas) && !strings.Contains(r.shown.String(), "Replicas remain") {
 		c.violate("a plan names a broker that is not empty", fmt.Sprintf("the goal %+v gets %s", r.goal, r.shown))

@@ -16,7 +16,7 @@ import (
 func TestBalanceKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, simulateBalance, "submissions", "elections", "interrupts", "copies above 90 %", "bounded applies",
 		"applies after a broker joined", "moves while a broker is not well", "throttles of another tool", "cancellations",
-		"ways out", "empty plans", "moves that end just before an apply")
+		"ways out", "empty plans", "moves that end just before an apply", "balances that nothing limits")
 }
 
 // goal is the configuration of kafka_cluster_balance.
@@ -87,7 +87,12 @@ func newOperator(t *testing.T, d dice, c *cluster) *operator {
 
 // simulateBalance runs a few applies while the goal and the cluster change. Then it applies until the plan is empty.
 func simulateBalance(t *testing.T, d dice) *cluster {
-	o := newOperator(t, d, newUnevenCluster(d))
+	newCluster := newUnevenCluster
+	if d.oneIn(10) {
+		newCluster = newFineCluster
+	}
+
+	o := newOperator(t, d, newCluster(d))
 	for range 1 + d.IntN(3) {
 		o.editGoal()
 		o.runWithSurprises()

@@ -30,5 +30,6 @@
 //	ending_test.go              the measure that these applies lower, and a cluster whose shares change
 //	lag_test.go                 moves that end just before an apply, while brokers still show them
 //	stranded_test.go            a move of an earlier apply that cannot end, and still copies
+//	tolerance_test.go           how even a balance must end, and a cluster that allows it
 //	balance_invariants_test.go  what must hold for a balance
 package simulation
