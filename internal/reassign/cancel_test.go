@@ -155,3 +155,13 @@ func TestCancelAfterTheEnd(t *testing.T) {
 		}
 	})
 }
+
+func TestJobThatDoesNotWaitCancelsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: rest(1, 2), 2: flight()})}
+		o, err := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: swap(), Detach: true, OnInterruption: Cancel})
+		if err != nil || len(o.InFlight) != 1 || len(kafka.submitted) != 1 {
+			t.Errorf("%+v, %v after the submissions %v", o, err, kafka.submitted)
+		}
+	})
+}

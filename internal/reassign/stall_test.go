@@ -146,3 +146,70 @@ func TestCopyOnASilentBrokerKeepsItsSlot(t *testing.T) {
 		}
 	}
 }
+
+// Broker 3 has 5 bytes free for a copy of 100. A cordoned directory only counts if it has the copy.
+func TestStallNamesAFullDiskThatTheCopyCanBeOn(t *testing.T) {
+	for _, c := range []struct{ isCordoned, hasCopy, want bool }{{false, false, true}, {true, true, true}, {true, false, false}} {
+		moved := newActiveJob(t.Context(), Job{Topic: "orders", Moves: swap()}).tasks[0]
+		moved.seen = flight().Partition(0)
+		moved.submitted(time.Now())
+
+		dir := holding(10, 5)
+		dir.Cordoned = c.isCordoned
+		if !c.hasCopy {
+			dir.Sizes = nil
+		}
+		m := measurement{LogDirs: LogDirsOf([]kafkaapi.BrokerLogDirs{
+			{Broker: 1, Dirs: []kafkaapi.LogDir{holding(100, 1000)}},
+			{Broker: 3, Dirs: []kafkaapi.LogDir{dir}},
+		})}
+		moved.watch.measure(moved, m)
+
+		if got := diskProblem(moved, m, Settings{}); strings.Contains(got, "only 5 B") != c.want || (got != "") != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestStallNamesAFailedSourceOnlyWithoutALeader(t *testing.T) {
+	m := measurement{LogDirs: LogDirs{offline: map[int32]string{2: "its disk has failed"}}}
+	for leader, want := range map[int32]string{-1: ", and its disk has failed", 1: ""} {
+		if got := failedSources(&task{Move: swap()[0], seen: kafkaapi.PartitionDescription{Leader: leader}}, m); got != want {
+			t.Errorf("With the leader %d: %q, want %q", leader, got, want)
+		}
+	}
+}
+
+// A survey reads the whole cluster.
+func TestOnlyTheLastMinuteOfACopyBeforeItsStallIsSurveyed(t *testing.T) {
+	start := time.Now()
+	for name, c := range map[string]struct {
+		task    task
+		minutes int
+		want    bool
+	}{
+		"earlier":           {task{Move: swap()[0]}, 8, false},
+		"the last minute":   {task{Move: swap()[0]}, 9, true},
+		"nothing is copied": {task{}, 9, false},
+		"it has stalled":    {task{Move: swap()[0], stalled: "yes"}, 11, false},
+		"a broker is down":  {task{Move: swap()[0], watch: stallWatch{downReason: downText(3)}}, 9, false},
+	} {
+		c.task.watch.lastProgress = start
+		if got := c.task.isAboutToStall(start.Add(time.Duration(c.minutes)*time.Minute), Settings{StallTimeout: 10 * time.Minute}); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+// The rate on the brokers is 100, and 300 would be enough.
+func TestStarvationAdvisesTheSettingOnlyIfItIsTooLow(t *testing.T) {
+	for configured, want := range map[int64]bool{0: false, 100: true, 200: true, 300: false} {
+		for unread := range 2 {
+			got := (&starvation{limit: 100, enough: 300, unread: unread}).reason(&task{Move: swap()[0]}, configured)
+			if strings.Contains(got, "throttle_bytes_per_second") != want || strings.Contains(got, "may need more") != (unread > 0) ||
+				strings.Contains(got, "producers write") {
+				t.Errorf("With %d configured and %d topics unread: %s", configured, unread, got)
+			}
+		}
+	}
+}

@@ -12,6 +12,7 @@
 //	requests_test.go    the requests of the provider, with their lag and their failures
 //	scenario_test.go    the faults of a seed, and the cluster for the executor
 //	invariants_test.go  what must hold for every move
+//	down_test.go        fixed clusters with a broker that is down during a move
 //	trace_test.go       the log of a single seed
 //
 // The test of the executor gives it declared replicas:
@@ -29,7 +30,6 @@
 //	wayout_test.go              the last applies, which follow the advice of errors until the plan is empty
 //	ending_test.go              the measure that these applies lower, and a cluster whose shares change
 //	lag_test.go                 moves that end just before an apply, while brokers still show them
-//	stranded_test.go            a move of an earlier apply that cannot end, and still copies
 //	tolerance_test.go           how even a balance must end, and a cluster that allows it
 //	balance_invariants_test.go  what must hold for a balance
 package simulation

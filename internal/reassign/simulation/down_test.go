@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 )
 
@@ -48,4 +49,20 @@ func TestMoveThatCannotEndKeepsItsSlotWhileItCopies(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Broker 1 keeps its replica, and could become the leader that sends the copy.
+func TestBrokerThatComesBackDuringAMoveGetsItsRate(t *testing.T) {
+	onFourBrokers(t, func(t *testing.T, c *cluster) {
+		c.awaited = kafkaapi.AwaitsNew
+		c.addPartition("orders", 0, []int32{0, 1}, 200*mib)
+		c.change(func() { c.setDown(c.brokers[1], true) })
+		back := c.now.Add(30 * time.Second)
+		c.at(back, func() { c.setDown(c.brokers[1], false) })
+
+		err := c.applyThrottled(t, 1_000_000, 1, &resource{topic: "orders", wanted: [][]int32{{0, 1, 2}}})
+		if rate := c.configsOf(kafkaapi.BrokerEntity(1), back.Add(measureAge))[leaderRate]; err != nil || rate != "1000000" {
+			t.Errorf("Broker 1 had the rate %q: %v", rate, err)
+		}
+	})
 }
