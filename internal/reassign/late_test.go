@@ -4,6 +4,7 @@ package reassign
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -169,6 +170,28 @@ func TestMoveStartsAlthoughEachPollIsSlow(t *testing.T) {
 
 		if _, err := New(kafka, Settings{}).Run(ctx, Job{Topic: "orders", Moves: swap(), Detach: true}); err != nil || len(kafka.submitted) != 1 {
 			t.Errorf("The submissions are %v: %v", kafka.submitted, err)
+		}
+	})
+}
+
+// Another tool replaces broker 2 by 3. For three seconds after the end, a broker still shows all three replicas,
+// which are those that the job wants.
+func TestLateEndOfAnotherMoveIsNotTakenForTheWantedReplicas(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		end := time.Now().Add(time.Minute)
+		kafka := &scripted{at: func(string, int) kafkaapi.TopicState {
+			switch ago := time.Since(end); {
+			case ago < 0:
+				return flight()
+			case ago < 3*time.Second:
+				return rest(1, 3, 2)
+			}
+			return rest(1, 3)
+		}}
+
+		o, _ := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: []Move{{From: []int32{1, 2}, To: []int32{1, 3, 2}}}})
+		if len(kafka.submitted) > 0 || !errors.Is(o.Rejected, ErrMoved) {
+			t.Errorf("The submissions are %v, and the rejections %v", kafka.submitted, o.Rejected)
 		}
 	})
 }

@@ -130,6 +130,9 @@ type task struct {
 	confirmations int
 	// divergedSince is the first of the polls in a row that saw it neither done nor moving, or zero.
 	divergedSince time.Time
+	// transient are the replicas during the last reassignment that replaced one while the task waited. A broker that
+	// lags shows them after the end, and the partition does not have them then, even if they are the wanted ones.
+	transient []int32
 	// size is that of one replica when it was last known, -1 if it never was.
 	size    int64
 	ceiling Ceiling
@@ -222,7 +225,12 @@ func (t *task) checkFormer(state kafkaapi.TopicState) (over bool) {
 		t.stage, t.rejection = rejected, fmt.Errorf("%w: it is being moved to %s", ErrMoved, display.IDs(move.Target()))
 		return true
 	}
-	if inProgress || len(now) == 0 || slices.Equal(now, t.From) || slices.Equal(now, t.To) {
+	if len(move.Adding) > 0 && len(move.Removing) > 0 {
+		t.transient = move.Replicas
+	}
+
+	hasWanted := slices.Equal(now, t.To) && !sameSet(now, t.transient)
+	if inProgress || len(now) == 0 || slices.Equal(now, t.From) || hasWanted {
 		t.confirmations = 0
 		return false
 	}
