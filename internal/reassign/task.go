@@ -72,10 +72,11 @@ func (j *activeJob) takesOver(t *task) bool {
 }
 
 // finished returns whether nothing is left to do. A detached job is done when its reassignments are
-// accepted.
+// accepted, and the throttler knows of them. Otherwise they would stay throttled if they end during the apply.
 func (j *activeJob) finished() bool {
 	return !slices.ContainsFunc(j.tasks, func(t *task) bool {
-		return t.stage == waiting || t.stage == inFlight && (!j.Detach || t.rejection != nil)
+		lacksThrottle := !t.throttled && !t.IsForeign && len(t.Adding()) > 0
+		return t.stage == waiting || t.stage == inFlight && (!j.Detach || t.rejection != nil || lacksThrottle)
 	})
 }
 

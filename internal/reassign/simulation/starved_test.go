@@ -146,3 +146,16 @@ func TestStallBlamesOnlyTheRateThatIsTooLow(t *testing.T) {
 		})
 	}
 }
+
+// The second apply does not wait for the running move either, but it waits for another topic.
+func TestEndedMoveOfAnEarlierApplyLeavesTheRateToTheOthers(t *testing.T) {
+	onFourBrokers(t, func(_ *testing.T, c *cluster) {
+		c.addPartition("short", 0, []int32{0}, 10*mib)
+		c.addPartition("long", 0, []int32{0}, 100*mib)
+		resources := []*resource{{topic: "short", wanted: [][]int32{{1}}}, {topic: "long", wanted: [][]int32{{1}}}}
+		a := apply{settings: reassign.Settings{ThrottleBytesPerSecond: mib, MaxMovesPerBroker: 2}, detached: map[string]bool{"short": true}}
+
+		c.run(new(a), resources[:1])
+		c.checkEnd(resources, c.run(new(a), resources), true)
+	})
+}
