@@ -21,8 +21,9 @@ func newFineCluster(d dice) *cluster {
 	for range 3 {
 		addBroker(4000 * mib)
 	}
-	for topic, factor := range []int{2, 1 + d.IntN(2)} {
-		for number := range int32(20 + d.IntN(10)) {
+	for topic := range 8 { // a burst to a larger topic could need more than maxApplies
+		factor := oneOf(d, 1, 2, 2, 2)
+		for number := range int32(5 + d.IntN(4)) {
 			c.addPartition(fmt.Sprint("topic-", topic), number, d.list(c, factor), 2*mib+d.Int64N(2*mib))
 		}
 	}
