@@ -195,3 +195,20 @@ func TestLateEndOfAnotherMoveIsNotTakenForTheWantedReplicas(t *testing.T) {
 		}
 	})
 }
+
+// A move off broker 4 has ended just before the job, and a broker shows it for three more seconds.
+func TestBrokerThatLagsBeforeASubmissionIsNotAnotherTool(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start, kafka := time.Now(), &scripted{}
+		untilSubmitted(kafka, swap()[0], func() kafkaapi.TopicState {
+			if time.Since(start) < 3*time.Second {
+				return rest(1, 2, 4)
+			}
+			return rest(1, 2)
+		})
+
+		if o, err := New(kafka, Settings{}).Run(t.Context(), Job{Topic: "orders", Moves: swap()}); len(o.Done) != 1 {
+			t.Errorf("%s, %v", saidBy(o), err)
+		}
+	})
+}

@@ -157,7 +157,11 @@ func TestReassignmentByAnotherToolIsNotOverwritten(t *testing.T) {
 		moves bool
 	}{"cancelled": {rest(1, 2), true}, "completed": {rest(1, 4), false}, "completed as planned": {rest(1, 3), true}} {
 		synctest.Test(t, func(t *testing.T) {
-			kafka := &scripted{at: after(map[int]kafkaapi.TopicState{1: away, 19: both, 20: c.then, 22: flight(), 30: rest(1, 3)})}
+			states := map[int]kafkaapi.TopicState{1: away, 19: both, 20: c.then}
+			if c.moves {
+				states[22], states[30] = flight(), rest(1, 3)
+			}
+			kafka := &scripted{at: after(states)}
 			kafka.answer = func(context.Context, map[int32][]int32) map[int32]error {
 				if kafka.described != 20 {
 					t.Errorf("%s: submitted after %d readings", name, kafka.described)

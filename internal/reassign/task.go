@@ -18,8 +18,7 @@ import (
 const (
 	// neededConfirmations is how many polls in a row must see a reassignment done.
 	neededConfirmations = 2
-	// divergedTimeout is how long a partition may neither have its wanted replicas nor move to them
-	// after the brokers accepted that.
+	// divergedTimeout is how long polls must show unexpected replicas before an error blames another tool.
 	divergedTimeout = 30 * time.Second
 )
 
@@ -129,7 +128,7 @@ type task struct {
 	// confirmations counts the polls in a row that saw the task done, or its partition moved by another
 	// tool while it waits.
 	confirmations int
-	// divergedSince is the first of the polls in a row that saw it neither done nor moving, or zero.
+	// divergedSince is the first of the polls in a row that saw unexpected replicas, or zero.
 	divergedSince time.Time
 	// transient are the replicas during the last reassignment that replaced one while the task waited. A broker that
 	// lags shows them after the end, and the partition does not have them then, even if they are the wanted ones.
@@ -177,7 +176,7 @@ const (
 func (t *task) update(state kafkaapi.TopicState, now time.Time) (over bool, err error) {
 	t.seen = state.Partition(t.Partition)
 	if t.stage == waiting {
-		return t.checkFormer(state), nil
+		return t.checkFormer(state, now), nil
 	}
 	if t.stage != inFlight {
 		return false, nil
@@ -197,14 +196,10 @@ func (t *task) update(state kafkaapi.TopicState, now time.Time) (over bool, err 
 		t.submitted(now) // its response was lost, or it was in progress before the job
 	}
 	t.watch.poll(t, now)
-	if position != diverged {
-		t.divergedSince = time.Time{}
-	} else if t.divergedSince.IsZero() {
-		t.divergedSince = now
-	}
+	isLasting := t.staysDiverged(position == diverged, now)
 	if position != arrived {
 		t.confirmations = 0
-		if position == diverged && now.Sub(t.divergedSince) > divergedTimeout {
+		if isLasting {
 			return false, t.diverged(state)
 		}
 		return false, nil
@@ -216,12 +211,22 @@ func (t *task) update(state kafkaapi.TopicState, now time.Time) (over bool, err 
 	return true, nil
 }
 
+// staysDiverged notes whether a poll shows unexpected replicas, and reports whether all polls have for divergedTimeout.
+func (t *task) staysDiverged(isDiverged bool, now time.Time) bool {
+	if !isDiverged {
+		t.divergedSince = time.Time{}
+	} else if t.divergedSince.IsZero() {
+		t.divergedSince = now
+	}
+	return isDiverged && now.Sub(t.divergedSince) > divergedTimeout
+}
+
 // checkFormer rejects a waiting task if enough polls in a row show that another tool has moved its
 // partition. To go on would undo that without a plan, and throttle the wrong brokers. It returns whether the
 // task was rejected.
-func (t *task) checkFormer(state kafkaapi.TopicState) (over bool) {
+func (t *task) checkFormer(state kafkaapi.TopicState, now time.Time) (over bool) {
 	move, inProgress := state.Moving[t.Partition]
-	now := t.seen.Replicas
+	replicas := t.seen.Replicas
 	if inProgress && t.job.Yields && !slices.Equal(move.Target(), t.To) {
 		t.stage, t.rejection = rejected, fmt.Errorf("%w: it is being moved to %s", ErrMoved, display.IDs(move.Target()))
 		return true
@@ -230,15 +235,19 @@ func (t *task) checkFormer(state kafkaapi.TopicState) (over bool) {
 		t.transient = move.Replicas
 	}
 
-	hasWanted := slices.Equal(now, t.To) && !sameSet(now, t.transient)
-	if inProgress || len(now) == 0 || slices.Equal(now, t.From) || hasWanted {
+	hasWanted := slices.Equal(replicas, t.To) && !sameSet(replicas, t.transient)
+	isExpected := inProgress || len(replicas) == 0 || slices.Equal(replicas, t.From) || hasWanted
+	isLasting := t.staysDiverged(!isExpected, now)
+	if isExpected {
 		t.confirmations = 0
 		return false
 	}
-	if t.confirmations++; t.confirmations < neededConfirmations {
+
+	// A job that yields need not be certain, because its resource decides again and reports no error.
+	if t.confirmations++; t.confirmations < neededConfirmations || !isLasting && !t.job.Yields {
 		return false
 	}
-	t.stage, t.rejection = rejected, fmt.Errorf("%w: it has the replicas %s, not %s", ErrMoved, display.IDs(now), display.IDs(t.From))
+	t.stage, t.rejection = rejected, fmt.Errorf("%w: it has the replicas %s, not %s", ErrMoved, display.IDs(replicas), display.IDs(t.From))
 	return true
 }
 
