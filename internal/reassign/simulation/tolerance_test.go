@@ -9,25 +9,26 @@ import (
 	"slices"
 )
 
-// newFineCluster returns a cluster that can become even: it has many small partitions and large disks. Its last broker
+// newFineCluster returns a cluster that can become even: it has many similar partitions and large disks. Its last broker
 // is empty, and may be larger than the others.
 func newFineCluster(d dice) *cluster {
 	c := emptyCluster(d)
+	c.speed = 16 * mib
 	addBroker := func(total int64) {
 		dir := &directory{path: "/data/0", volume: newVolume(total)}
 		c.brokers = append(c.brokers, &broker{id: int32(len(c.brokers)), dirs: []*directory{dir}})
 	}
 
 	for range 3 {
-		addBroker(4000 * mib)
+		addBroker(40_000 * mib)
 	}
 	for topic := range 8 { // a burst to a larger topic could need more than maxApplies
 		factor := oneOf(d, 1, 2, 2, 2)
 		for number := range int32(5 + d.IntN(4)) {
-			c.addPartition(fmt.Sprint("topic-", topic), number, d.list(c, factor), 2*mib+d.Int64N(2*mib))
+			c.addPartition(fmt.Sprint("topic-", topic), number, d.list(c, factor), 20*mib+d.Int64N(20*mib))
 		}
 	}
-	addBroker(oneOf[int64](d, 4000, 4000, 6000) * mib)
+	addBroker(oneOf[int64](d, 40_000, 40_000, 60_000) * mib)
 	return c
 }
 
