@@ -226,7 +226,7 @@ func (c *cluster) failReads(d dice, when time.Time) {
 	c.at(when, func() { *which = until })
 }
 
-// delayList holds back the list of reassignments, as a controller does that is being replaced.
+// delayList holds back the list of reassignments like a controller that is being replaced.
 func (c *cluster) delayList(d dice, when time.Time) {
 	until := when.Add(d.seconds(2, 60))
 	c.at(when, func() { c.listHangs = until })
