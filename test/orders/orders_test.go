@@ -23,19 +23,22 @@ func eachSeed(t *testing.T, cases string, try func(*testing.T, *scenario) int64)
 		t.Fatal(err)
 	}
 
+	// A test keeps the memory of its parallel subtests until all have ended.
+	const batch = 100
 	var count atomic.Int64
-	t.Cleanup(func() {
-		t.Logf("%d seeds had %d %s", runs, count.Load(), cases)
-		if runs >= usualRuns && count.Load() == 0 {
-			t.Fail()
-		}
-	})
-
-	for seed := first; seed < first+runs; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Parallel()
-			count.Add(try(t, newScenario(seed)))
+	for from := first; from < first+runs; from += batch {
+		t.Run("seeds", func(t *testing.T) {
+			for seed := from; seed < min(from+batch, first+runs); seed++ {
+				t.Run(fmt.Sprint(seed), func(t *testing.T) {
+					t.Parallel()
+					count.Add(try(t, newScenario(seed)))
+				})
+			}
 		})
+	}
+
+	if runs >= usualRuns && count.Load() == 0 {
+		t.Errorf("%d seeds had no %s", runs, cases)
 	}
 }
 
