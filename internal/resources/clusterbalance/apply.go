@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -121,19 +122,22 @@ func (a *applying) decide(ctx context.Context) *work {
 }
 
 // nextPart returns the work of the next round, or nil if there is none. The first round that copies data may take a
-// part of the work. A later one takes all or nothing, so the plan's bytes are not used up for moves that it never had.
+// part of the work. A later one takes all copies or none, so the plan's bytes are not used up for moves that it never had.
 func (a *applying) nextPart(w *work) *work {
-	if a.diags.HasError() || len(w.cancellations) > 0 || w.bytesToCopy() > a.goal.MaxBytes-a.copied {
+	if a.diags.HasError() || len(w.cancellations) > 0 {
 		return nil
+	}
+	if w.bytesToCopy() > a.goal.MaxBytes-a.copied {
+		return a.demotions(w)
 	}
 	if a.copied > 0 && w.bytesToCopy() > a.bound.mostBytes()-a.copied {
 		a.cutBy = a.bound.exceededText()
-		return nil
+		return a.demotions(w)
 	}
 
 	if a.keepsRacks && w.preview.FewerRacks > 0 {
 		a.cutBy = "The next moves leave partitions on fewer racks, which a plan has to show first."
-		return nil
+		return a.demotions(w)
 	}
 	a.keepsRacks = w.preview.FewerRacks == 0
 
@@ -143,6 +147,22 @@ func (a *applying) nextPart(w *work) *work {
 		return nil
 	}
 	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 {
+		return nil
+	}
+	return part
+}
+
+// demotions returns the work that takes the leaders from demoted brokers without a copy, or nil if there is none.
+func (a *applying) demotions(w *work) *work {
+	g := w.goal
+	g.Scope = placement.DemoteOnly
+
+	part, err := decide(w.cluster, g, w.rates)
+	if err != nil {
+		a.diags.Append(impossible(err))
+		return nil
+	}
+	if len(part.moves) == 0 {
 		return nil
 	}
 	return part

@@ -70,3 +70,24 @@ func TestOnlyAnApplyThatBeginsWithFewerRacksGoesOnWithThem(t *testing.T) {
 		}
 	}
 }
+
+// The executor can reject a copy that was also to take a leader from a demoted broker.
+func TestRoundThatMayNotCopyStillDemotes(t *testing.T) {
+	d := onBrokers(3, 1, []int32{1, 3})
+	d.racks = map[int32]string{1: "a", 2: "a", 3: "b"}
+	g := emptying(3)
+	g.Demoted, g.MaxBytes = []int32{1}, 4*gib
+
+	for limit, a := range map[string]*applying{
+		"max_bytes":             {goal: g, copied: g.MaxBytes},
+		"the bytes of the plan": {goal: g, copied: gib, bound: bound{&reviewed{Bytes: gib, Racks: d.racks}, true}},
+		"fewer racks":           {goal: g, keepsRacks: true},
+	} {
+		part := a.nextPart(d.decide(t, g))
+		if part == nil || part.bytesToCopy() > 0 || part.loads()[0].after.Leaders > 0 {
+			t.Errorf("%s: the round copies data, or leaves the leader on the demoted broker", limit)
+		} else if a.nextPart(d.after(part).decide(t, g)) != nil {
+			t.Errorf("%s: another round follows the demotion", limit)
+		}
+	}
+}
