@@ -5,6 +5,7 @@ package clusterbalance
 import (
 	"slices"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
@@ -18,6 +19,7 @@ const (
 	heldByPermission
 	heldByHealth
 	heldByNoSource
+	heldByLeader
 	heldBySize
 	heldByBrokers
 	heldByLag
@@ -30,6 +32,7 @@ var holdTexts = map[hold]string{
 	heldByPermission: `is hidden from the principal of this provider. Grant DESCRIBE on Topic "*".`,
 	heldByHealth:     "cannot move safely while it has an unhealthy replica (unhealthy_replica)",
 	heldByNoSource:   "has no healthy replica to copy from (unhealthy_replica)",
+	heldByLeader:     "has a leader whose replica is offline, and Kafka copies only from the leader",
 	heldBySize:       "has an unknown size, so it could exceed max_bytes or fill a disk. Check its brokers.",
 	heldByBrokers: "has too few other brokers that accept replicas. Add, start or uncordon a broker, " +
 		"or lower the replication factor.",
@@ -77,6 +80,8 @@ func (w *work) holdOf(p *partition, accepting []int32) hold {
 		return notHeld // the planner moves it only if its replicas are healthy and its size is known
 	case len(p.unhealthy) > 0 && len(p.unhealthy) == len(p.Replicas):
 		return heldByNoSource
+	case w.health.Of(p.topic.Name, p.PartitionDescription, p.Leader) == kafkaapi.Offline:
+		return heldByLeader
 	case w.isTooUnhealthy(p):
 		return heldByHealth
 	case p.size < 0:

@@ -91,18 +91,22 @@ func (w *work) holdText(reason hold, partitions []*partition) string {
 		text += fmt.Sprintf(", like %d more,", len(partitions)-1)
 	}
 	text += " " + holdTexts[reason]
-	if reason != heldByHealth && reason != heldByNoSource {
+
+	var remedy string
+	switch reason {
+	case heldByHealth:
+		remedy = "Apply again when its replicas are in sync."
+	case heldByNoSource:
+		remedy = diagnostics.NoHealthyReplica(first.String(), first.Replicas)
+	case heldByLeader:
+		remedy = fmt.Sprintf("Repair the disk, or stop broker %d so that another replica leads.", first.Leader)
+	default:
 		return text
 	}
 
 	var causes []string
 	for _, id := range first.unhealthy {
 		causes = append(causes, w.health.Why(first.topic.Name, first.PartitionDescription, id))
-	}
-
-	remedy := "Apply again when its replicas are in sync."
-	if reason == heldByNoSource {
-		remedy = diagnostics.NoHealthyReplica(first.String(), first.Replicas)
 	}
 	return fmt.Sprintf("%s: %s. %s", text, strings.Join(causes, ", and "), remedy)
 }

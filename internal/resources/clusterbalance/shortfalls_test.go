@@ -25,6 +25,26 @@ func TestOnlyReplicaOnALostBrokerDoesNotGetInSync(t *testing.T) {
 	expectSays(t, d.decide(t, emptying(3)), conditions{}, "t-0 cannot move safely", wait, "t-1 has no healthy replica")
 }
 
+// Kafka 4.4 can keep the leader of an idle partition on a failed directory.
+func TestNoCopyStartsFromALeaderWithoutItsLog(t *testing.T) {
+	d := onBrokers(4, 1, []int32{1, 2, 3})
+	d.failed = []int32{1}
+
+	for _, toEmpty := range []int32{1, 2} {
+		d.leaders = map[int32]int32{0: 1}
+		w := d.decide(t, emptying(toEmpty))
+		expectSays(t, w, conditions{}, "t-0 has a leader whose replica is offline", "/b of that broker has failed", "stop broker 1")
+		if w.bytesToCopy() > 0 {
+			t.Errorf("To empty broker %d, the apply copies from the failed leader", toEmpty)
+		}
+	}
+
+	d.leaders, d.down = nil, []int32{1}
+	if w := d.decide(t, emptying(1)); w.bytesToCopy() != gib {
+		t.Errorf("After the advice, the apply copies %d bytes", w.bytesToCopy())
+	}
+}
+
 func TestDemotionBlamesOnlyACordonThatExists(t *testing.T) {
 	for _, cordoned := range [][]int32{nil, {2}} {
 		d := onBrokers(2, 1, []int32{1, 2})
