@@ -81,6 +81,7 @@ var (
 	adviceToStart     = regexp.MustCompile(`(?i)bring it back|start it|start the broker`)
 	adviceToFree      = regexp.MustCompile(`(?i)free disk space`)
 	adviceToListFewer = regexp.MustCompile(`(?i)list fewer brokers`)
+	adviceToCancel    = regexp.MustCompile(`cancel it with kafka-reassign-partitions`)
 )
 
 // waysOut returns the actions that a text advises, and that change something.
@@ -100,7 +101,20 @@ func (o *operator) waysOut(text string) (ways []func()) {
 	if adviceToListFewer.MatchString(text) && len(o.goal.toEmpty)+len(o.goal.cordoned) > 0 {
 		ways = append(ways, func() { o.goal.toEmpty, o.goal.cordoned = nil, nil })
 	}
+	if adviceToCancel.MatchString(text) && o.apply != nil && slices.ContainsFunc(o.partitions, o.isSlowlyEmptiedByOthers) {
+		ways = append(ways, o.cancelSlowMoves)
+	}
 	return ways
+}
+
+// cancelSlowMoves cancels the copies of another tool that each apply waits for. One of them can take days.
+func (o *operator) cancelSlowMoves() {
+	for _, p := range o.partitions {
+		if o.isSlowlyEmptiedByOthers(p) {
+			o.endMove(p, p.adding)
+			o.settle(p, time.Now())
+		}
+	}
 }
 
 // repairBrokers starts all brokers, with working disks.
