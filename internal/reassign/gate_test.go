@@ -183,3 +183,17 @@ func TestOrderOfCopiesLowersTheNeed(t *testing.T) {
 		t.Errorf("%d are needed", needed)
 	}
 }
+
+// If the disks counted as one while they hold equal replicas, a balance would move a replica back and forth.
+func TestEmptyDirectoryDoesNotHideEqualDisks(t *testing.T) {
+	for want, sizes := range map[int64][]int64{2000: {60, 60, 0}, 1000: {30, 30, 0}} {
+		var reported []kafkaapi.LogDir
+		for _, size := range sizes {
+			reported = append(reported, kafkaapi.LogDir{TotalBytes: 1000, UsableBytes: 940, OtherBytes: size})
+		}
+
+		if got, ifSeparate := Capacity(reported); got != want || ifSeparate != want {
+			t.Errorf("With replicas of %v bytes, the capacity is %d or %d, want %d", sizes, got, ifSeparate, want)
+		}
+	}
+}

@@ -104,7 +104,7 @@ func diskOf(reported []kafkaapi.LogDir) disk {
 
 	d := newDisk(dirs, volume.holds)
 	for i, v := range d.volumes {
-		d.volumes[i].mayBeSeveral = len(v.dirs) > 1 && (slices.Max(d.sizesOn(i)) <= v.noise() || d.exceedsUse(i))
+		d.volumes[i].mayBeSeveral = len(v.dirs) > 1 && (d.isEmpty(i) || d.equalDisks(i) > 1)
 	}
 	return d
 }
@@ -150,11 +150,16 @@ func (d disk) sizesOn(volume int) (sizes []int64) {
 	return sizes
 }
 
-// exceedsUse reports whether the directories of a volume have equally many bytes, and together more than the volume uses.
-// Equal disks show that. One disk does only if its file system compresses.
-func (d disk) exceedsUse(volume int) bool {
-	v, sizes := d.volumes[volume], d.sizesOn(volume)
-	return slices.Max(sizes)-slices.Min(sizes) <= v.noise() && sum(sizes) > v.total-v.free
+func (d disk) isEmpty(volume int) bool { return slices.Max(d.sizesOn(volume)) <= d.volumes[volume].noise() }
+
+// equalDisks returns the number of a volume's directories with replicas if they have equally many bytes, and together
+// more than the volume uses. Equal disks show that. One disk does only if its file system compresses. Otherwise it returns 1.
+func (d disk) equalDisks(volume int) int64 {
+	v, sizes := d.volumes[volume], slices.DeleteFunc(d.sizesOn(volume), func(size int64) bool { return size == 0 })
+	if len(sizes) == 0 || slices.Max(sizes)-slices.Min(sizes) > v.noise() || sum(sizes) <= v.total-v.free {
+		return 1
+	}
+	return int64(len(sizes))
 }
 
 // IsGuessed reports whether IfSeparate gives a broker more volumes.
@@ -203,15 +208,12 @@ func (d disk) unexplained() (bytes int64) {
 func Capacity(dirs []kafkaapi.LogDir) (bytes, ifSeparate int64) {
 	d := diskOf(dirs)
 	for i, v := range d.volumes {
-		all := v.total * int64(len(v.dirs))
-		switch {
-		case !v.mayBeSeveral:
-			bytes, ifSeparate = bytes+v.total, ifSeparate+v.total
-		case d.exceedsUse(i):
-			bytes, ifSeparate = bytes+all, ifSeparate+all
-		default:
-			bytes, ifSeparate = bytes+v.total, ifSeparate+all
+		least := d.equalDisks(i)
+		most := least
+		if d.isEmpty(i) {
+			most = int64(len(v.dirs))
 		}
+		bytes, ifSeparate = bytes+least*v.total, ifSeparate+most*v.total
 	}
 	return bytes, ifSeparate
 }
