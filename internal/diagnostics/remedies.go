@@ -66,11 +66,16 @@ func TopicMissing(topic string) string {
 
 // NoHealthyReplica returns the remedy for a partition whose replicas on these brokers are all unhealthy.
 func NoHealthyReplica(partition string, brokers []int32) string {
+	// An empty broker can become the leader of any partition that has none, and the other replicas then follow it.
+	const ifLost = " If a disk is lost, first run kafka-leader-election.sh --election-type unclean for each partition without a " +
+		"leader that has a replica elsewhere, or Kafka can empty that replica too. Then start a broker with the same ID and a new disk."
+
 	if len(brokers) != 1 {
-		return fmt.Sprintf("Only brokers %s have the records of partition %s, so bring them back with their data.", display.IDs(brokers), partition)
+		return fmt.Sprintf("Only brokers %s have the records of partition %s, so bring back those that have failed, with their data.",
+			display.IDs(brokers), partition) + ifLost
 	}
-	return fmt.Sprintf("Only broker %d has the records of partition %s, so bring it back with its data. If that disk is lost, "+
-		"start a broker with the same ID and a new disk: the partition is then empty, and can move.", brokers[0], partition)
+	return fmt.Sprintf("Only broker %d has the records of partition %s, so bring it back with its data.", brokers[0], partition) +
+		ifLost + " This partition is then empty, and can move."
 }
 
 // Remedy returns a sentence about correcting an error, empty if only the resource can know it.

@@ -77,3 +77,13 @@ func TestInterruption(t *testing.T) {
 		}
 	}
 }
+
+// On Kafka 4.4, a broker with a new disk became the leader of another partition, whose last replica then deleted its records.
+func TestAdviceForALostDiskElectsTheRemainingReplicasFirst(t *testing.T) {
+	for _, brokers := range [][]int32{{3}, {3, 2}} {
+		text := NoHealthyReplica("orders-0", brokers)
+		if before, _, found := strings.Cut(text, "new disk"); !found || !strings.Contains(before, "--election-type unclean") {
+			t.Errorf("For the brokers %v: %s", brokers, text)
+		}
+	}
+}
