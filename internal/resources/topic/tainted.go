@@ -13,7 +13,7 @@ import (
 // that was renamed without a moved block looks the same, until the former one releases the topic. The two calls come
 // in any order, and the second one fails. A second resource for the topic looks the same until the first is planned.
 
-const ifDeclaredTwice = "If the topic is declared twice, remove the new resource: then nothing is deleted."
+const ifDeclaredTwice = "If the topic is declared twice, remove the resource that is not in the state: then nothing is deleted."
 
 // twiceOrTainted is the reason of a deletion that follows only from a create of a topic in state.
 const twiceOrTainted = ifDeclaredTwice +
