@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // keepIgnoredSecrets returns the planned sensitive_keys of an update.
@@ -46,8 +48,8 @@ func (o *operation) followPlan() {
 	for _, key := range o.updateChange().Delete {
 		if slices.Contains(unplanned, key) {
 			o.diags.AddAttributeError(path.Root(attrWriteOnly), fmt.Sprintf("Cannot update the configs of %s", o.Entity),
-				fmt.Sprintf("The plan resets the declared config %q, because ignore_changes hides it. Nothing was written for this resource. "+
-					"Remove sensitive_config_wo from ignore_changes: only a new version writes its values again.", key))
+				fmt.Sprintf("The plan resets the declared config %q, because ignore_changes hides it. %s "+
+					"Remove sensitive_config_wo from ignore_changes: only a new version writes its values again.", key, runstate.NothingWritten))
 		}
 	}
 }
