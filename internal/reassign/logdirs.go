@@ -150,7 +150,9 @@ func (d disk) sizesOn(volume int) (sizes []int64) {
 	return sizes
 }
 
-func (d disk) isEmpty(volume int) bool { return slices.Max(d.sizesOn(volume)) <= d.volumes[volume].noise() }
+func (d disk) isEmpty(volume int) bool {
+	return slices.Max(d.sizesOn(volume)) <= d.volumes[volume].noise()
+}
 
 // equalDisks returns the number of a volume's directories with replicas if they have equally many bytes, and together
 // more than the volume uses. Equal disks show that. One disk does only if its file system compresses. Otherwise it returns 1.
