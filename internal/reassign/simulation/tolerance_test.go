@@ -36,7 +36,7 @@ func newFineCluster(d dice) *cluster {
 // It does not read the warnings, because a wrong planner would also give a wrong reason.
 func (c *cluster) checkTolerance(g goal) {
 	staying := slices.DeleteFunc(slices.Clone(c.brokers), func(b *broker) bool { return !g.stays(b.id) })
-	bytes, leaders := map[int32]float64{}, map[int32]float64{}
+	bytes, replicas, leaders := map[int32]float64{}, map[int32]float64{}, map[int32]float64{}
 	var all, oneOfEach, largest, capacity float64
 	for _, p := range c.partitions {
 		size := float64(p.size)
@@ -44,6 +44,7 @@ func (c *cluster) checkTolerance(g goal) {
 		leaders[p.leader]++
 		for _, id := range p.replicas {
 			bytes[id], all = bytes[id]+size, all+size
+			replicas[id]++
 		}
 	}
 	for _, b := range staying {
@@ -64,9 +65,14 @@ func (c *cluster) checkTolerance(g goal) {
 
 	c.counts["balances that nothing limits"]++
 	mean := float64(len(c.partitions)) / float64(len(staying))
+
+	// A small disk can be even with fewer replicas than its broker would have to lead.
+	lacksReplicas := func(b *broker) bool { return mean-replicas[b.id] > max(tolerance*mean, 1) }
+	limitsLeaders := len(g.demoted) > 0 || slices.ContainsFunc(staying, lacksReplicas)
+
 	for _, b := range staying {
 		hasEvenBytes := math.Abs(bytes[b.id]-share(b)) <= max(tolerance*share(b), mib)
-		hasEvenLeaders := len(g.demoted) > 0 || math.Abs(leaders[b.id]-mean) <= max(tolerance*mean, 1)
+		hasEvenLeaders := limitsLeaders || math.Abs(leaders[b.id]-mean) <= max(tolerance*mean, 1)
 		if !hasEvenBytes || !hasEvenLeaders {
 			c.violate("a balance that nothing limits ends within its tolerance", fmt.Sprintf(
 				"with the goal %+v, broker %d has %.0f bytes for a share of %.0f, and %.0f leaders for a share of %.1f",
