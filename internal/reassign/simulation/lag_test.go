@@ -104,11 +104,16 @@ func (c *cluster) completeForeignMove(p *partition, to []int32, takes time.Durat
 
 	c.change(func() {
 		c.counts["moves that end just before an apply"]++
-		for _, id := range p.adding {
-			r := p.logs[id]
-			r.dir.volume.free -= p.size - r.bytes
-			r.bytes, r.stuck = p.size, time.Time{}
-		}
-		p.inSync, p.changed = slices.Concat(p.inSync, placement.Added(p.inSync, p.adding)), time.Now()
+		p.endCopies()
 	})
+}
+
+// endCopies gives the new replicas of a partition all its bytes, and takes them in sync.
+func (p *partition) endCopies() {
+	for _, id := range p.adding {
+		r := p.logs[id]
+		r.dir.volume.free -= p.size - r.bytes
+		r.bytes, r.stuck = p.size, time.Time{}
+	}
+	p.inSync, p.changed = slices.Concat(p.inSync, placement.Added(p.inSync, p.adding)), time.Now()
 }

@@ -81,7 +81,7 @@ var (
 	adviceToStart     = regexp.MustCompile(`(?i)bring it back|start it|start the broker`)
 	adviceToFree      = regexp.MustCompile(`(?i)free disk space`)
 	adviceToListFewer = regexp.MustCompile(`(?i)list fewer brokers`)
-	adviceToCancel    = regexp.MustCompile(`cancel it with kafka-reassign-partitions`)
+	adviceToWait      = regexp.MustCompile(`see the timeouts block`)
 )
 
 // waysOut returns the actions that a text advises, and that change something.
@@ -101,18 +101,17 @@ func (o *operator) waysOut(text string) (ways []func()) {
 	if adviceToListFewer.MatchString(text) && len(o.goal.toEmpty)+len(o.goal.cordoned) > 0 {
 		ways = append(ways, func() { o.goal.toEmpty, o.goal.cordoned = nil, nil })
 	}
-	if adviceToCancel.MatchString(text) && o.apply != nil && slices.ContainsFunc(o.partitions, o.isSlowlyEmptiedByOthers) {
-		ways = append(ways, o.cancelSlowMoves)
+	if adviceToWait.MatchString(text) && slices.ContainsFunc(o.partitions, o.isSlowlyEmptiedByOthers) {
+		ways = append(ways, o.outwaitSlowMoves)
 	}
 	return ways
 }
 
-// cancelSlowMoves cancels the copies of another tool that each apply waits for. One of them can take days.
-func (o *operator) cancelSlowMoves() {
+// outwaitSlowMoves stands for a longer timeout: the copies of another tool end, which can take days.
+func (o *operator) outwaitSlowMoves() {
 	for _, p := range o.partitions {
-		if o.isSlowlyEmptiedByOthers(p) {
-			o.endMove(p, p.adding)
-			o.settle(p, time.Now())
+		if o.isSlowlyEmptiedByOthers(p) && !slices.ContainsFunc(p.adding, o.isDown) {
+			p.endCopies()
 		}
 	}
 }
