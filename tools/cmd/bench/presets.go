@@ -28,9 +28,9 @@ func (s series) thrice() series {
 	return s
 }
 
-// full returns the tables of the pages, which together should take about ten minutes. The order
-// matters: simulated clusters come before the real brokers start, the moves need brokers without
-// topics, and later tables only add topics, records and groups.
+// full returns the tables of the pages. The order matters: simulated clusters come before the real
+// brokers start, the moves need brokers without topics, and later tables only add topics, records
+// and groups.
 func full() []table {
 	return []table{
 		{name: plannerTableName},
