@@ -68,7 +68,7 @@ func TopicMissing(topic string) string {
 func NoHealthyReplica(partition string, brokers []int32) string {
 	// An empty broker can become the leader of any partition that has none, and the other replicas then follow it.
 	const ifLost = " If a disk is lost, first run kafka-leader-election.sh --election-type unclean for each partition without a " +
-		"leader that has a replica elsewhere, or Kafka can empty that replica too. Then start a broker with the same ID and a new disk."
+		"leader that has a replica elsewhere, or Kafka can empty that replica. Then start a broker with the same ID and a new disk."
 
 	if len(brokers) != 1 {
 		return fmt.Sprintf("Only brokers %s have the records of partition %s, so bring back those that have failed, with their data.",
