@@ -67,8 +67,10 @@ func TopicMissing(topic string) string {
 // NoHealthyReplica returns the remedy for a partition whose replicas on these brokers are all unhealthy.
 func NoHealthyReplica(partition string, brokers []int32) string {
 	// An empty broker can become the leader of any partition that has none, and the other replicas then follow it.
-	const ifLost = " If a disk is lost, first run kafka-leader-election.sh --election-type unclean for each partition without a " +
-		"leader that has a replica elsewhere, or Kafka can empty that replica. Then start a broker with the same ID and a new disk."
+	const ifLost = " If a disk is lost, first elect a leader for each partition that has none and has a replica elsewhere, " +
+		"or Kafka can empty that replica. " +
+		"Run kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic TOPIC --partition N for each. " +
+		"Then start a broker with the same ID and a new disk."
 
 	if len(brokers) != 1 {
 		return fmt.Sprintf("Only brokers %s have the records of partition %s, so bring back those that have failed, with their data.",

@@ -80,9 +80,12 @@ func TestInterruption(t *testing.T) {
 
 // On Kafka 4.4, a broker with a new disk became the leader of another partition, whose last replica then deleted its records.
 func TestAdviceForALostDiskElectsTheRemainingReplicasFirst(t *testing.T) {
+	// Kafka's tool rejects a command without the brokers or without the partition.
+	const election = "kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic TOPIC --partition N"
+
 	for _, brokers := range [][]int32{{3}, {3, 2}} {
 		text := NoHealthyReplica("orders-0", brokers)
-		if before, _, found := strings.Cut(text, "new disk"); !found || !strings.Contains(before, "--election-type unclean") {
+		if before, _, found := strings.Cut(text, "new disk"); !found || !strings.Contains(before, election) {
 			t.Errorf("For the brokers %v: %s", brokers, text)
 		}
 	}
