@@ -16,6 +16,7 @@
 //   - keys.go: which keys a resource leaves alone, and which keys brokers know.
 //   - listeners.go: lists of listeners, and keys with the prefix of one.
 //   - scrub.go: [Scrub] removes secrets from the messages of brokers.
+//   - unreviewed.go: [Unreviewed] finds the keys whose present value a plan may not have shown.
 //
 // Declared configs come in three maps: plain; sensitive, whose values are known but must not be
 // shown; and write-only, whose values are known only while Terraform evaluates the configuration

@@ -29,6 +29,7 @@
 //	the protocol     api.go: how each of these files describes its requests
 //	errors           brokererrors.go
 //	connections      the package transport; client.go has aliases for its types
+//	the client       identity.go: the user and the password with which it logs in
 //
 // An AlterConfigs takes this way to a broker:
 //

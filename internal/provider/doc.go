@@ -18,5 +18,6 @@
 //	client.go            a client from the environment variables alone, for the status command
 //	blocks.go            finds the provider blocks of a directory, which the commands do not read
 //	list.go              terraform query: reads the objects that a list resource has found
+//	generate.go          corrects the configuration that Terraform generates for an imported resource
 //	failedconnection.go  reports a failed connection once, not once for each resource
 package provider

@@ -11,6 +11,7 @@
 //	configrules.go   the table of rules about configs
 //	retention.go     the rules about configs that delete records, and tiering.go those about tiered storage
 //	cleanup.go       changes of the way in which Kafka deletes, and the topics that hold state
+//	returning.go     removed configs that the restart of a broker can bring back
 //	records.go       facts about records, and counts from them; unread.go: which of them groups have not read
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go at each of its brokers
 //	writes.go        facts about the latest records of a topic

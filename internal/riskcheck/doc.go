@@ -20,6 +20,8 @@
 //	records.go        offsets and sizes; loss.go reads as many facts as a loss of records needs
 //	writes.go         the latest records; limits.go adds the facts that a limit on records needs
 //	groups.go         consumer groups; applications.go finds Kafka Streams and Kafka Connect among them
+//	index.go          the sizes of partitions, for the checks of a smaller index
+//	returning.go      whether a broker or the cluster default loses its last config
 //	authorizer.go     ACLs; uses.go finds the applications that run on their resources
 //	self.go           how brokers see Terraform
 package riskcheck

@@ -19,6 +19,7 @@
 //	              diagnose_sasl.go
 //	errors.go     errors
 //	forwarded.go  requests that brokers pass on to the controllers
+//	registration.go  whether a broker is registered, and whether it still responds
 //
 // sarama.Client and ClusterAdmin are not used: they have one connection to each broker, repeat writes by
 // themselves, and drop the messages of brokers.

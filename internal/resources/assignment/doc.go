@@ -6,6 +6,7 @@
 //
 //	fields.go    Fields, their schema and validation; the declared numbers, brokers and replicas
 //	part.go      Part, the values that it takes and returns, and the refresh
+//	private_old.go  reads and writes the private state, and upgrades its old format
 //	plan.go      the planned replicas, and the errors and warnings of a plan
 //	ignorechanges.go  the declared values that ignore_changes keeps from taking effect
 //	compute.go   the replicas that a declaration leads to, for an existing and for a new topic

@@ -15,6 +15,7 @@
 //	throttles.go      declared lists of throttled replicas, to which reassignments add entries
 //	platforms.go      configs that a platform adds, drops or reports as its default
 //	state.go          reads the configs into state, and has the private state
+//	stored.go         warns in a refresh about stored values that keep a broker from starting
 //	resource.go       Resource: a resource that has configs and nothing else
 //	topicrules.go     the Rules of topics
 //	risks.go          describes a change for package riskcheck

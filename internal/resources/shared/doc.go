@@ -7,6 +7,7 @@
 //	list.go        List: a list resource, which finds objects for terraform query
 //	owner.go       tells planned resources of one type apart
 //	state.go       private state, imports, and the state that other providers wrote
+//	refreshed.go   the state of a destroyed resource as its plan has refreshed it
 //	timeouts.go    the timeouts block
 //	validators.go  validators of attributes
 package shared

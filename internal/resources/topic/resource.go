@@ -6,6 +6,7 @@
 //	schema.go             the attributes, the identity, and the state of other providers
 //	lifecycle.go          creates, changes and deletes the topic
 //	validate.go           lets brokers validate a new topic, and factor.go a new replication factor
+//	described.go          checks a new topic that brokers did not validate
 //	protection.go         deletion_protection, and tainted.go for a tainted resource
 //	replacement.go        what other resources have declared for a replaced topic
 //	latedeletion.go       keeps a replacement from deleting a topic whose name would stay taken
