@@ -67,17 +67,14 @@ func TopicMissing(topic string) string {
 // NoHealthyReplica returns the remedy for a partition whose replicas on these brokers are all unhealthy.
 func NoHealthyReplica(partition string, brokers []int32) string {
 	// An empty broker can become the leader of any partition that has none, and the other replicas then follow it.
-	const ifLost = " If a disk is lost, first elect a leader for each partition that has none and has a replica elsewhere, " +
-		"or Kafka can empty that replica. " +
-		"Run kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic TOPIC --partition N for each. " +
-		"Then start a broker with the same ID and a new disk."
+	const ifLost = " Do not start a broker with an empty disk yet, because replicas on other brokers can then delete their records. " +
+		`First follow "If a disk is lost" in the guide "Rules for reassignments".`
 
 	if len(brokers) != 1 {
 		return fmt.Sprintf("Only brokers %s have the records of partition %s, so bring back those that have failed, with their data.",
 			display.IDs(brokers), partition) + ifLost
 	}
-	return fmt.Sprintf("Only broker %d has the records of partition %s, so bring it back with its data.", brokers[0], partition) +
-		ifLost + " This partition is then empty, and can move."
+	return fmt.Sprintf("Only broker %d has the records of partition %s, so bring it back with its data.", brokers[0], partition) + ifLost
 }
 
 // Remedy returns a sentence about correcting an error, empty if only the resource can know it.

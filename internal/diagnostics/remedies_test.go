@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -79,14 +80,19 @@ func TestInterruption(t *testing.T) {
 }
 
 // On Kafka 4.4, a broker with a new disk became the leader of another partition, whose last replica then deleted its records.
-func TestAdviceForALostDiskElectsTheRemainingReplicasFirst(t *testing.T) {
-	// Kafka's tool rejects a command without the brokers or without the partition.
-	const election = "kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic TOPIC --partition N"
+// The election that prevents this can lose records itself, so only the manual has its command.
+func TestAdviceForALostDiskWarnsAndPointsToTheManual(t *testing.T) {
+	const section = "If a disk is lost"
 
 	for _, brokers := range [][]int32{{3}, {3, 2}} {
 		text := NoHealthyReplica("orders-0", brokers)
-		if before, _, found := strings.Cut(text, "new disk"); !found || !strings.Contains(before, election) {
+		if !strings.Contains(text, "delete their records") || !strings.Contains(text, `"`+section+`"`) || strings.Contains(text, ".sh") {
 			t.Errorf("For the brokers %v: %s", brokers, text)
 		}
+	}
+
+	guide, err := os.ReadFile("../../templates/guides/reassignments.md.tmpl")
+	if err != nil || !strings.Contains(string(guide), "# "+section+"\n") {
+		t.Errorf("The guide lacks the section %q: %v", section, err)
 	}
 }
