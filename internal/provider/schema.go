@@ -97,9 +97,10 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(riskValidator)},
 				MarkdownDescription: "Risks that fail the plan instead of causing a warning: `data_loss`, `unread_data_loss`, " +
 					"`outage`, `lockout` and `key_order`. `data_loss` includes `unread_data_loss`. The plan also fails if it " +
-					"cannot check one of these risks, except for the checks that the guide \"Stop harmful changes\" lists. " +
-					"The apply fails for them if the plan may have missed a change. " +
-					"While the value is unknown, all risks fail. Default: none. " +
+					"cannot check a listed risk, for example because a permission is missing. The guide \"Stop harmful changes\" " +
+					"has the exceptions. The apply checks the writes that the plan may have missed, such as those of a value that " +
+					"was unknown, and stops a write that has a listed risk. " +
+					"While `fail_on_risks` itself is unknown, every risk fails the plan. Default: none. " +
 					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas.",
 			},
 			attrAcceptRisks: schema.SetAttribute{
@@ -295,9 +296,9 @@ func reassignmentAttribute() schema.SingleNestedAttribute {
 				Validators: []validator.Int64{int64validator.Between(1, maxMovesPerBroker)},
 				MarkdownDescription: "Maximum number of replicas that are copied to, copied from or removed from one broker at the same time, " +
 					"over all topics. Topics with `wait_for_completion = false` ignore this limit. " +
-					"A partition that needs more moves than this starts when its brokers are idle. " +
-					"A stalled reassignment counts as long as it copies data or starves under the throttle. " +
-					"Reassignments of other tools do not count. " +
+					"If one partition alone exceeds the limit, it starts when no other replica moves on its brokers. " +
+					"A stalled reassignment counts towards the limit while it still copies data, or while new records use up " +
+					"its throttle. Reassignments of other tools do not count towards the limit. " +
 					"Default: `5`. Environment variable: `KAFKA_REASSIGNMENT_MAX_MOVES_PER_BROKER`.",
 			},
 			attrStallTimeout: schema.StringAttribute{
