@@ -14,9 +14,4 @@ resource "kafka_topic_config" "topic" {
 
   topic  = each.key
   config = each.value
-
-  # Apply waits until all brokers have the new configs. The default is 5m.
-  timeouts {
-    update = "10m"
-  }
 }
