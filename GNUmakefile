@@ -172,6 +172,12 @@ vuln: have-go ## Look for known vulnerabilities that the code reaches
 
 ##@ Tests
 
+# It compiles as test-all does with RACE=0, so both share one compilation.
+.PHONY: test-quick
+test-quick: short := -short
+test-quick: have-go $(EMPTY_TFRC) $(BIN)/testreport ## The tests that need no broker, Java or Terraform, without the slow ones
+	@TESTBED=none SIMULATION_RUNS=10 $(call gotest,) $(if $(RUN),-run '$(RUN)') -skip '^TestAcc' $(PKG)
+
 .PHONY: test test-all
 test: short := -short
 # Without inlining and debug data, this module compiles in a third less time. The variable also reaches the builds

@@ -11,6 +11,7 @@ import (
 // TestBrokersLoadClassesFromTheArchive protects fast starts: a JVM ignores an archive that does not
 // fit, and then only starts more slowly.
 func TestBrokersLoadClassesFromTheArchive(t *testing.T) {
+	NeedsJava(t)
 	if UsesDocker() {
 		t.Skip("did not run: the shared cluster runs in Docker")
 	}

@@ -275,6 +275,7 @@ func checkTool(ctx context.Context, t *testing.T, c *Cluster) {
 }
 
 func TestStartSaysWhatIsWrong(t *testing.T) {
+	NeedsJava(t)
 	tests := map[string]struct {
 		options Options
 		want    string

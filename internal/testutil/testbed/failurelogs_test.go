@@ -26,6 +26,7 @@ func TestRelevantLines(t *testing.T) {
 
 // After a failure, only servers that ended unexpectedly are reported.
 func TestCloseAndPrintErrors(t *testing.T) {
+	NeedsJava(t)
 	ctx := context.Background()
 	c, err := Start(ctx, Options{Brokers: 2})
 	if err != nil {

@@ -19,6 +19,10 @@ var javaVersion = regexp.MustCompile(`version "(\d+)`)
 
 // findJava returns the path of a supported Java: the one in JAVA_HOME, or the first one in PATH.
 func findJava(ctx context.Context) (string, error) {
+	if usesNoJava() {
+		return "", fmt.Errorf("%s=none allows no Java: unset it, or begin the test with testbed.NeedsJava", EnvWay)
+	}
+
 	install := fmt.Sprintf("install a Java runtime, version %d or later (for example openjdk-17-jdk-headless), or set JAVA_HOME", minimumJava)
 	java := filepath.Join(os.Getenv("JAVA_HOME"), "bin", "java")
 	if os.Getenv("JAVA_HOME") == "" {

@@ -23,6 +23,7 @@ type PackageCluster struct {
 // Cluster returns the cluster of the package. The first call starts it.
 func (p *PackageCluster) Cluster(t testing.TB) *Cluster {
 	t.Helper()
+	NeedsJava(t)
 	skipIfDockerCannotRun(t, p.Options)
 	p.once.Do(func() {
 		p.cluster, p.err = StartShared(context.Background(), p.Options)

@@ -13,11 +13,22 @@ import (
 // SharedOptions are the options of the shared cluster.
 var SharedOptions = Options{Policy: true, Authorizer: true, KeepsScram: true}
 
-// EnvWay selects "docker" or the JVM for the clusters of tests.
+// EnvWay selects "docker" or the JVM for the clusters of tests. With "none", see [NeedsJava].
 const EnvWay = "TESTBED"
 
 // UsesDocker reports whether the clusters of tests should run in Docker.
 func UsesDocker() bool { return os.Getenv(EnvWay) == "docker" }
+
+func usesNoJava() bool { return os.Getenv(EnvWay) == "none" }
+
+// NeedsJava skips a test if [EnvWay] is "none", which make test-quick sets. [Shared], [Own] and
+// [PackageCluster.Cluster] call it, so only a test that starts Java in another way has to.
+func NeedsJava(t testing.TB) {
+	t.Helper()
+	if usesNoJava() {
+		t.Skip("did not run: it needs a broker or Java; make test-all runs it")
+	}
+}
 
 // StartShared starts a cluster in Docker if the environment requires it or if only Docker
 // is installed. Otherwise, it starts the cluster on the JVM like [Start]. If neither is installed,
@@ -47,6 +58,7 @@ var shared struct {
 // brokers or change cluster settings.
 func Shared(t testing.TB) *Cluster {
 	t.Helper()
+	NeedsJava(t)
 	shared.once.Do(func() {
 		if os.Getenv(EnvBootstrapServers) != "" {
 			ctx, cancel := context.WithTimeout(context.Background(), visibleTimeout)
@@ -81,6 +93,7 @@ func skipIfDockerCannotRun(t testing.TB, o Options) {
 // the test. If the test fails, the logs are kept, and the test prints their path.
 func Own(t testing.TB, o Options) *Cluster {
 	t.Helper()
+	NeedsJava(t)
 	skipIfDockerCannotRun(t, o)
 	Slow(t, "it starts a cluster of its own")
 	c, err := StartShared(context.Background(), o)

@@ -18,6 +18,7 @@ import (
 const envChild = "TESTBED_TEST_CHILD"
 
 func TestServersEndWithAKilledParent(t *testing.T) {
+	NeedsJava(t)
 	if os.Getenv(envChild) != "" {
 		runChild()
 	}

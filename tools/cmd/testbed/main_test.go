@@ -45,6 +45,7 @@ func testbedCommand(t *testing.T, env []string, args ...string) (stdout, stderr 
 }
 
 func TestUpStatusDown(t *testing.T) {
+	testbed.NeedsJava(t)
 	env := []string{envStateDir + "=" + t.TempDir(), "TMPDIR=" + t.TempDir()}
 	t.Cleanup(func() { testbedCommand(t, env, "down") })
 
@@ -110,6 +111,7 @@ func TestUpStatusDown(t *testing.T) {
 }
 
 func TestRunPassesTheClusterAndTheExitCode(t *testing.T) {
+	testbed.NeedsJava(t)
 	temp := t.TempDir()
 	out, errs, code := testbedCommand(t, []string{"TMPDIR=" + temp}, "run", "--", "/bin/sh", "-c",
 		`echo "$TESTBED_BOOTSTRAP_SERVERS $TESTBED_KAFKA_VERSION"; ls "$TESTBED_DIR"/node-1/logs; exit 7`)
@@ -132,6 +134,7 @@ func TestRunPassesTheClusterAndTheExitCode(t *testing.T) {
 }
 
 func TestOneLineSaysWhatToInstall(t *testing.T) {
+	testbed.NeedsJava(t)
 	java, err := exec.LookPath("java")
 	if err != nil {
 		t.Fatal(err)
