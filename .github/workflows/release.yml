@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     permissions:
       contents: write # to create the release and its files
-    timeout-minutes: 60
+    timeout-minutes: 120 # 13 platforms without a cache need about 50 on two cores
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -17,11 +17,12 @@ env:
   # Not the version of go.mod: some tools need a later patch release, and setup-go lets Go download no other.
   GO_VERSION: "1.26.x"
 
+# Each time limit is at least 1.5 times what the job needs on two cores with an empty cache.
 jobs:
   lint:
     name: Lint and build
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -39,7 +40,7 @@ jobs:
   generate:
     name: Generated files
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -53,7 +54,7 @@ jobs:
   fuzz:
     name: Fuzzing
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -67,7 +68,7 @@ jobs:
   vulnerabilities:
     name: Known vulnerabilities
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -83,7 +84,7 @@ jobs:
   release:
     name: Release files
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -98,7 +99,7 @@ jobs:
   platforms:
     name: Release files of every platform
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -110,12 +111,19 @@ jobs:
           cache: false # the packages of all platforms would fill the cache that the other jobs share
       - run: make release-build
 
-  # The whole suite on brokers that the test bed runs on the JVM.
-  everything:
-    name: All tests, brokers on the JVM
+  # Suites on brokers that the test bed runs on the JVM. Only test-all uses the race detector.
+  suite:
+    name: make ${{ matrix.target }}
     needs: lint
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: ${{ matrix.minutes }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { target: test-all, minutes: 150 }
+          - { target: test-faults-quick RACE=0, minutes: 45 }
+          - { target: test-compat COMPAT=3.0.2, minutes: 45 }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -132,16 +140,14 @@ jobs:
         with:
           terraform_wrapper: false
       - run: sudo tools/install-missing.sh kerberos
-      - run: make test-all
-      - run: make test-faults-quick RACE=0
-      - run: make test-compat COMPAT=3.0.2
+      - run: make ${{ matrix.target }}
 
   # That the measurement still works; nothing is judged by time.
   measurement:
     name: Measurement
     needs: lint
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -165,7 +171,7 @@ jobs:
     name: Acceptance, ${{ matrix.cli }} ${{ matrix.version }}, brokers in Docker
     needs: lint
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
