@@ -26,7 +26,8 @@ import (
 func BrokerDialer(lookup func(name string) (string, bool)) (proxy.ContextDialer, error) {
 	direct := &net.Dialer{}
 	address := firstVariable(lookup, "ALL_PROXY", "all_proxy")
-	if address == "" {
+	noProxy := firstVariable(lookup, "NO_PROXY", "no_proxy")
+	if address == "" || slices.Contains(strings.FieldsFunc(noProxy, func(r rune) bool { return r == ',' || r == ' ' }), "*") {
 		return direct, nil
 	}
 	u, err := url.Parse(address)
@@ -45,7 +46,7 @@ func BrokerDialer(lookup func(name string) (string, bool)) (proxy.ContextDialer,
 		}
 		through.dialer = dialer
 	}
-	return exceptNoProxy(firstVariable(lookup, "NO_PROXY", "no_proxy"), through, direct), nil
+	return exceptNoProxy(noProxy, through, direct), nil
 }
 
 // tokenProxy returns the proxy for requests to token endpoints. It reads HTTPS_PROXY, HTTP_PROXY and
@@ -146,7 +147,8 @@ func (d httpDialer) openTunnel(conn net.Conn, address string) error {
 	if err != nil {
 		return fmt.Errorf("it does not answer CONNECT like an HTTP proxy: %w", err)
 	}
-	_ = response.Body.Close()
+	// The body stays open. Closing it would read from the tunnel if the proxy has announced a body, which
+	// clients must ignore.
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("it answers CONNECT with %s", response.Status)
 	}
@@ -169,12 +171,8 @@ type noProxyDialer struct {
 	loopback *proxy.PerHost
 }
 
-// exceptNoProxy returns the dialer for a value of NO_PROXY.
+// exceptNoProxy returns the dialer for a value of NO_PROXY without the entry *.
 func exceptNoProxy(list string, through *proxyDialer, direct *net.Dialer) proxy.ContextDialer {
-	entries := strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
-	if slices.Contains(entries, "*") {
-		return direct
-	}
 	loopback := proxy.NewPerHost(through, direct)
 	loopback.AddFromString(list)
 	// Only whether there is a proxy for an address matters, not its URL.

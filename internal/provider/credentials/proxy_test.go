@@ -3,11 +3,15 @@
 package credentials
 
 import (
+	"bufio"
 	"context"
 	"io"
 	"net"
+	"net/http"
+	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"golang.org/x/net/proxy"
@@ -186,6 +190,42 @@ func TestNoProxyMeansTheSameForBrokersAndHTTP(t *testing.T) {
 		}
 		if through := err != nil && strings.Contains(err.Error(), "ALL_PROXY"); through != tt.through {
 			t.Errorf("NO_PROXY=%q, %s: %v", tt.list, tt.address, err)
+		}
+	}
+}
+
+// Clients must ignore headers that announce a body in a successful response to CONNECT (RFC 9110,
+// section 9.3.6).
+func TestTunnelHasNoResponseBody(t *testing.T) {
+	for _, header := range []string{"Transfer-Encoding: chunked", "Content-Length: 5"} {
+		synctest.Test(t, func(t *testing.T) {
+			near, far := net.Pipe()
+			defer func() { _ = near.Close() }()
+			go func() {
+				_, _ = http.ReadRequest(bufio.NewReader(far))
+				_, _ = io.WriteString(far, "HTTP/1.1 200 OK\r\n"+header+"\r\n\r\n")
+				_, _ = io.WriteString(far, "hello")
+				_ = far.Close()
+			}()
+			if err := (httpDialer{proxy: &url.URL{}}).openTunnel(near, "kafka.test:9092"); err != nil {
+				t.Fatal(err)
+			}
+			if got, err := io.ReadAll(near); string(got) != "hello" {
+				t.Errorf("%s: the tunnel has %q, %v", header, got, err)
+			}
+		})
+	}
+}
+
+// GNOME sets ALL_PROXY with the scheme socks.
+func TestNoProxyForAllIgnoresAnInvalidProxy(t *testing.T) {
+	for _, value := range []string{"socks://127.0.0.1:1/", "proxy:1080"} {
+		direct, err := BrokerDialer(from(map[string]string{"ALL_PROXY": value, "NO_PROXY": "other.test, *"}))
+		if err == nil {
+			err = answers(t, direct, echo(t))
+		}
+		if err != nil {
+			t.Errorf("%s: %v", value, err)
 		}
 	}
 }
