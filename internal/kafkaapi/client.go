@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
@@ -201,3 +202,6 @@ func Remedy(err error) string {
 func SplitConnectText(text string) (kind, found string, ok bool) {
 	return transport.SplitConnectText(text)
 }
+
+// TokenExpiry returns the claim exp of a JWT, and the zero time for a token without it.
+func TokenExpiry(token string) time.Time { return transport.TokenExpiry(token) }

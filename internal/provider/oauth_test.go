@@ -3,6 +3,7 @@
 package provider
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/http"
@@ -43,6 +44,33 @@ func TestOAuthLifetimeMayHaveAFraction(t *testing.T) {
 	token, err := tokensOf(t, `"token_url": %q, "client_id": "c", "client_secret": "canary"`, endpoint).Token(t.Context())
 	if err != nil || token.Value != "t" {
 		t.Errorf("%v, %v", token, err)
+	}
+}
+
+func TestOAuthFixedTokenIsNotSentAfterItsEnd(t *testing.T) {
+	for payload, isExpired := range map[string]bool{`{"exp": 1}`: true, `{"exp": 99999999999}`: false, `{}`: false, "opaque": false} {
+		value := "e30." + base64.RawURLEncoding.EncodeToString([]byte(payload)) + ".canary"
+		token, err := tokensOf(t, `"token": %q`, value).Token(t.Context())
+		if isExpired != strings.Contains(fmt.Sprint(err), "expired at 1970") || isExpired == (token.Value == value) {
+			t.Errorf("%s: %v, %v", payload, token, err)
+		}
+	}
+}
+
+// The provider cannot know when an opaque token or temporary keys of AWS expire.
+func TestAdviceForARejectedTokenNamesExpiry(t *testing.T) {
+	stubAWS(t)
+	const oauth = `"mechanism": "OAUTHBEARER", "oauthbearer": `
+	for _, members := range []string{
+		oauth + `{"token": "t"}`,
+		oauth + fmt.Sprintf(`{"token_file": %q}`, fileWith(t, "t")),
+		oauth + `{"token_url": "https://tokens.test", "client_id": "c", "client_secret": "canary"}`,
+		`"mechanism": "AWS_MSK_IAM"`,
+	} {
+		client, diags := optionsOf(t, `"tls": {}, "sasl": {`+members+`}`, "")
+		if len(diags) > 0 || !strings.Contains(client.SASL.TokenFix, "expired") {
+			t.Errorf("%s: %q, %v", members, client.SASL.TokenFix, diags)
+		}
 	}
 }
 

@@ -186,14 +186,15 @@ func (s saslBlock) settings(ctx context.Context, tls tlsBlock, diags *diag.Diagn
 	case oauthBearer:
 		sasl.Tokens = s.tokens(tls, diags)
 		if token, ok := s.firstSet("oauthbearer.token", "oauthbearer.token_file"); ok {
-			sasl.TokenSetting = token.attribute
+			sasl.TokenSetting, sasl.TokenFix = token.attribute, "Check that the token in {} is for this cluster and has not expired."
 		} else {
-			sasl.TokenSetting, sasl.TokenFix = s.join("oauthbearer.token_url"), "Check that the brokers accept tokens from {}."
+			sasl.TokenSetting, sasl.TokenFix = s.join("oauthbearer.token_url"), "Check that the brokers accept tokens from {}, and that the token has not expired."
 		}
 	case mechanismMSK:
 		sasl.Mechanism, sasl.Tokens = kafkaapi.MechanismOAuthBearer, s.awsTokens(ctx, diags)
 		sasl.OutsideACLs = true
-		sasl.TokenFix = "Allow the IAM identity kafka-cluster:Connect on this cluster, and check that the AWS region is that of the cluster."
+		sasl.TokenFix = "Allow the IAM identity kafka-cluster:Connect on this cluster, and check that the AWS region is that of the cluster. " +
+			"If the AWS credentials are temporary, they may have expired."
 	case gssapi:
 		sasl.Kerberos = s.kerberos(diags)
 	default:

@@ -273,6 +273,14 @@ func claimsOf(token string) (c claims, isJWT bool) {
 	return c, isJWT
 }
 
+// TokenExpiry returns the claim exp of a JWT, and the zero time for a token without it.
+func TokenExpiry(token string) time.Time {
+	if c, isJWT := claimsOf(token); isJWT {
+		return instant(c.Expires)
+	}
+	return time.Time{}
+}
+
 // describeToken returns the claims of a token, empty if it is not a JWT.
 func describeToken(token string) string {
 	c, isJWT := claimsOf(token)

@@ -15,7 +15,6 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/oauth2"
@@ -24,15 +23,28 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
+// FixedToken is a source with one token.
+type FixedToken kafkaapi.Token
+
+// Token returns the token until it expires.
+func (f FixedToken) Token(context.Context) (kafkaapi.Token, error) {
+	fixed := expiring{"the token", "sasl.oauthbearer.token", "Set {} to a token that is valid until the apply ends."}
+	if err := fixed.check(f.Value, "the provider cannot renew a fixed token"); err != nil {
+		return kafkaapi.Token{}, err
+	}
+	return kafkaapi.Token(f), nil
+}
+
 // FileTokens is a source that reads the token from a file for each login.
 type FileTokens struct {
 	File       *TokenFile
 	Extensions map[string]string
 }
 
-// Token returns the token in the file.
+// Token returns the token in the file, unless it has expired.
 func (f FileTokens) Token(context.Context) (kafkaapi.Token, error) {
-	return kafkaapi.Token{Value: f.File.current(), Extensions: f.Extensions}, nil
+	token, err := f.File.unexpired("the token", "sasl.oauthbearer.token_file")
+	return kafkaapi.Token{Value: token, Extensions: f.Extensions}, err
 }
 
 // ClientCredentials has the settings of OAuth's client credentials grant (RFC 6749, section 4.4).
@@ -73,6 +85,7 @@ func (c ClientCredentials) Source() (kafkaapi.TokenSource, error) {
 			ClientID: c.ClientID, ClientSecret: c.ClientSecret, TokenURL: c.TokenURL, Scopes: c.Scopes, EndpointParams: url.Values{},
 		},
 	}
+	tokens.renewer = newRenewer(expiring{"the token", "sasl.oauthbearer.token_url", "Check the token endpoint in {}."}, tokens.request)
 	if c.Assertion != nil {
 		tokens.config.AuthStyle = oauth2.AuthStyleInParams
 		tokens.config.EndpointParams.Set("client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer")
@@ -115,35 +128,46 @@ type clientCredentials struct {
 	client     *http.Client
 	extensions map[string]string
 	assertion  *TokenFile
-
-	// mu is locked during a request, so that concurrent callers share one token.
-	mu    sync.Mutex
-	token string
-	renew time.Time
+	renewer    *renewer[string]
 }
 
-// defaultTokenLifetime applies if the response has no expires_in.
+// defaultTokenLifetime is when to renew a token whose end is not known.
 const defaultTokenLifetime = 5 * time.Minute
 
 // Token returns the current token, or requests a new one.
 func (c *clientCredentials) Token(ctx context.Context) (kafkaapi.Token, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.token == "" || !time.Now().Before(c.renew) {
-		if c.assertion != nil {
-			c.config.EndpointParams.Set("client_assertion", c.assertion.current())
-		}
-		token, err := c.config.Token(context.WithValue(ctx, oauth2.HTTPClient, c.client))
+	token, err := c.renewer.get(ctx)
+	return kafkaapi.Token{Value: token, Extensions: c.extensions}, err
+}
+
+// request asks the token endpoint for a token. The renewer makes one call at a time.
+func (c *clientCredentials) request(ctx context.Context) (lease[string], error) {
+	if c.assertion != nil {
+		assertion, err := c.assertion.unexpired("the client assertion", "sasl.oauthbearer.client_assertion_file")
 		if err != nil {
-			return kafkaapi.Token{}, c.explain(ctx, err)
+			return lease[string]{}, err
 		}
-		lifetime := defaultTokenLifetime
-		if !token.Expiry.IsZero() {
-			lifetime = time.Until(token.Expiry) * 4 / 5
-		}
-		c.token, c.renew = token.AccessToken, time.Now().Add(lifetime)
+		c.config.EndpointParams.Set("client_assertion", assertion)
 	}
-	return kafkaapi.Token{Value: c.token, Extensions: c.extensions}, nil
+
+	token, err := c.config.Token(context.WithValue(ctx, oauth2.HTTPClient, c.client))
+	if err != nil {
+		return lease[string]{}, c.explain(ctx, err)
+	}
+	return tokenLease(token), nil
+}
+
+// tokenLease returns a lease that ends with expires_in or with the claim exp, whichever comes first.
+func tokenLease(token *oauth2.Token) lease[string] {
+	now, end, claim := wallClock(), token.Expiry, kafkaapi.TokenExpiry(token.AccessToken)
+	// If only the claim of a new token has passed, the clock of this machine is ahead of the issuer's.
+	if !end.After(now) || claim.After(now) && claim.Before(end) {
+		end = claim
+	}
+	if end.IsZero() {
+		return lease[string]{value: token.AccessToken, renew: cmp.Or(token.Expiry, now.Add(defaultTokenLifetime)), mustRenew: true}
+	}
+	return lease[string]{value: token.AccessToken, renew: now.Add(end.Sub(now) / 5 * 4), expires: end}
 }
 
 // explain returns the error for a failed request. It is a *kafkaapi.Fault if the token endpoint
@@ -157,7 +181,7 @@ func (c *clientCredentials) explain(ctx context.Context, err error) error {
 		return fmt.Errorf("the token endpoint %s: %w", c.config.TokenURL, redactedError{err, c.redact})
 	}
 	reason := c.redact(describe(failed))
-	if status := failed.Response.StatusCode; status == http.StatusTooManyRequests || status >= http.StatusInternalServerError {
+	if isTemporary(failed) {
 		return fmt.Errorf("the token endpoint %s failed: %s", c.config.TokenURL, reason)
 	}
 	if hasOuterSpace(c.config.ClientSecret) {
@@ -167,6 +191,13 @@ func (c *clientCredentials) explain(ctx context.Context, err error) error {
 		Kind: "authentication failed", Setting: c.rejectedSetting(failed), Err: kafkaapi.ErrAuthentication,
 		Found: fmt.Sprintf("the token endpoint %s rejected the client %q: %s", c.config.TokenURL, c.config.ClientID, reason),
 	}
+}
+
+// isTemporary reports whether a response is about the state of the endpoint, and not about the client.
+func isTemporary(failed *oauth2.RetrieveError) bool {
+	status := failed.Response.StatusCode
+	return status == http.StatusRequestTimeout || status == http.StatusTooManyRequests || status >= http.StatusInternalServerError ||
+		failed.ErrorCode == "temporarily_unavailable" || failed.ErrorCode == "server_error"
 }
 
 // describe returns the status, the target of a redirect and the error message of a response.

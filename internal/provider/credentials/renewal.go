@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package credentials
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+)
+
+const (
+	// renewalPause is the time between a failed renewal and the next one, while the lease is valid.
+	renewalPause = 2 * time.Second
+	// minPatience and maxPatience limit how long a login waits for a renewal while the lease is valid.
+	minPatience, maxPatience = 500 * time.Millisecond, 5 * time.Second
+)
+
+// wallClock returns the time without the monotonic clock, which can stand still while a machine
+// sleeps. Each comparison with the result uses the wall clock.
+func wallClock() time.Time { return time.Now().Round(0) }
+
+// hasPassed reports whether a time has come. The zero time never comes.
+func hasPassed(t time.Time) bool { return !t.IsZero() && !wallClock().Before(t) }
+
+// lease is a token or a set of AWS credentials, with its lifetime.
+type lease[T any] struct {
+	value T
+	// renew is when to ask for the next lease, zero for never. expires is zero if no end is known.
+	renew, expires time.Time
+	// mustRenew forbids the use of the value after a failed renewal.
+	mustRenew bool
+}
+
+// isFresh reports whether the value can be used without a renewal.
+func (l *lease[T]) isFresh() bool { return l != nil && !hasPassed(l.renew) && !hasPassed(l.expires) }
+
+// isValid reports whether the value can be used if its renewal fails.
+func (l *lease[T]) isValid() bool { return l != nil && !l.mustRenew && !hasPassed(l.expires) }
+
+// patience returns how long to wait for a renewal, so that there is time left to log in with this lease.
+func (l *lease[T]) patience(ctx context.Context) time.Duration {
+	wait := maxPatience
+	if !l.expires.IsZero() {
+		wait = min(wait, max(l.expires.Sub(wallClock())/2, minPatience))
+	}
+	if deadline, ok := ctx.Deadline(); ok {
+		wait = min(wait, time.Until(deadline)/2)
+	}
+	return wait
+}
+
+// renewer holds a lease and renews it when a login needs it. It never returns an expired value. If a
+// renewal fails, it returns the former value until that expires, unless the client was rejected.
+type renewer[T any] struct {
+	expiring
+	// fetch requests a new lease. An error that wraps kafkaapi.ErrAuthentication is a rejection.
+	fetch func(context.Context) (lease[T], error)
+	// turn has an element during a request, so that concurrent logins share its result.
+	turn chan struct{}
+	held atomic.Pointer[lease[T]]
+}
+
+func newRenewer[T any](e expiring, fetch func(context.Context) (lease[T], error)) *renewer[T] {
+	return &renewer[T]{expiring: e, fetch: fetch, turn: make(chan struct{}, 1)}
+}
+
+// get returns a value that has not expired.
+func (r *renewer[T]) get(ctx context.Context) (T, error) {
+	held := r.held.Load()
+	if held.isFresh() {
+		return held.value, nil
+	}
+	if !held.isValid() {
+		return r.renew(ctx)
+	}
+
+	short, cancel := context.WithTimeout(ctx, held.patience(ctx))
+	defer cancel()
+	value, err := r.renew(short)
+	switch held = r.held.Load(); {
+	case err == nil:
+		return value, nil
+	case held.isValid():
+		return held.value, nil
+	case short.Err() != nil: // the lease has ended during the wait, and the issuer may only be slow
+		return r.renew(ctx)
+	}
+	return value, err
+}
+
+// renew returns the value of a new lease, or of the one that another login has just got.
+func (r *renewer[T]) renew(ctx context.Context) (T, error) {
+	var none T
+	select {
+	case r.turn <- struct{}{}:
+		defer func() { <-r.turn }()
+	case <-ctx.Done():
+		return none, r.explain(context.Cause(ctx))
+	}
+	held := r.held.Load()
+	if held.isFresh() {
+		return held.value, nil
+	}
+
+	next, err := r.fetch(ctx)
+	switch {
+	case err != nil:
+		err = r.explain(err)
+	case hasPassed(next.expires):
+		err = r.expired(next.expires, "the renewal returned nothing newer")
+	default:
+		r.held.Store(&next)
+		return next.value, nil
+	}
+
+	if held.isValid() {
+		kept := *held
+		if kept.mustRenew = errors.Is(err, kafkaapi.ErrAuthentication); !kept.mustRenew {
+			kept.renew = wallClock().Add(renewalPause)
+		}
+		r.held.Store(&kept)
+	}
+	return none, err
+}
+
+// explain adds to the error of a renewal that the lease has expired, if it has.
+func (r *renewer[T]) explain(err error) error {
+	held := r.held.Load()
+	if held == nil || !hasPassed(held.expires) || errors.Is(err, context.Canceled) {
+		return err
+	}
+	found := r.expired(held.expires, "the renewal failed: "+err.Error())
+	// A rejection stays one, and a reason with its own setting has the better remedy.
+	if reason, ok := errors.AsType[*kafkaapi.Fault](err); ok && (reason.Setting != "" || errors.Is(err, kafkaapi.ErrAuthentication)) {
+		found.Kind, found.Setting, found.Fix, found.Err = reason.Kind, reason.Setting, reason.Fix, reason.Err
+	}
+	return found
+}
+
+// expiring has the words for the error about an expired token or expired credentials.
+type expiring struct {
+	// name is the subject of the message, such as "the token".
+	name string
+	// setting and fix are those of a kafkaapi.Fault.
+	setting, fix string
+}
+
+// expired returns the error with the reason why there is nothing newer. It is no rejection, so the
+// next login tries again.
+func (e expiring) expired(at time.Time, reason string) *kafkaapi.Fault {
+	return &kafkaapi.Fault{
+		Kind: "no access token", Setting: e.setting, Fix: e.fix,
+		Found: fmt.Sprintf("%s expired at %s (the clock of this machine says %s), and %s",
+			e.name, at.UTC().Format(time.RFC3339), wallClock().UTC().Format(time.RFC3339), reason),
+	}
+}
+
+// check returns an error if the token is a JWT that has expired.
+func (e expiring) check(token, reason string) error {
+	if end := kafkaapi.TokenExpiry(token); hasPassed(end) {
+		return e.expired(end, reason)
+	}
+	return nil
+}
