@@ -147,7 +147,8 @@ func tlsAttribute() schema.SingleNestedAttribute {
 				"file or a keystore with one key. Environment variable: `KAFKA_TLS_CLIENT_KEY`."),
 			"client_key_passphrase": secretAttribute("Passphrase of the keystore, or of an encrypted `client_key` (PKCS #8 with PBES2, or " +
 				"legacy PEM encryption). Environment variable: `KAFKA_TLS_CLIENT_KEY_PASSPHRASE`."),
-			"server_name": textAttribute("Host name to expect in the broker certificates. Default: the host that the provider connects to. " +
+			"server_name": textAttribute("Host name to expect in the broker certificates. The provider also sends it to every broker as the TLS server name (SNI), " +
+				"so do not set it if a router chooses the broker by that name. Default: the host that the provider connects to. " +
 				"Environment variable: `KAFKA_TLS_SERVER_NAME`."),
 			"insecure_skip_verify": schema.BoolAttribute{
 				Optional: true,

@@ -85,7 +85,11 @@ func (c *Client) explainCertificate(cert *x509.Certificate, err error) error {
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return fault("certificate expired", err, "the certificate expired at %s, and the clock of this machine says %s (%s)", clock(cert.NotAfter), clock(now), whose).fix("", renew)
 	}
-	return fault("certificate not valid", err, "the certificate is not valid: %s (%s)", strings.TrimPrefix(errors.Unwrap(err).Error(), "x509: "), whose).fix("", renew)
+	found := fault("certificate not valid", err, "the certificate is not valid: %s (%s)", strings.TrimPrefix(errors.Unwrap(err).Error(), "x509: "), whose)
+	if c.opts.TLS.RootCAs == nil { // macOS then applies its own rules, and its errors have no type
+		return found.fix(settingCA, "If a private CA issued it, set {} to the certificate of that CA. Otherwise renew the certificate of the broker.")
+	}
+	return found.fix("", renew)
 }
 
 func clock(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -29,3 +29,14 @@ func TestNamesOfCertificatesStayOnOneLine(t *testing.T) {
 		}
 	}
 }
+
+// macOS rejects many certificates of private CAs with an error that has no type.
+func TestInvalidCertificateNamesTheMissingCA(t *testing.T) {
+	rejected := &tls.CertificateVerificationError{Err: errors.New("x509: certificate is not standards compliant")}
+	for roots, want := range map[*x509.CertPool]string{nil: settingCA, x509.NewCertPool(): ""} {
+		client := &Client{opts: Options{TLS: &tls.Config{RootCAs: roots}}}
+		if found, _ := errors.AsType[*Fault](client.explainCertificate(&x509.Certificate{}, rejected)); found.Setting != want {
+			t.Errorf("The advice is %q with the setting %q, want %q", found.Fix, found.Setting, want)
+		}
+	}
+}

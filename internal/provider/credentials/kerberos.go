@@ -28,7 +28,9 @@ func CheckKerberos(k *kafkaapi.Kerberos) error {
 	}
 	if err := load(k.CachePath, loadTicketCache); err != nil {
 		return missing("keytab_path", "No Kerberos credentials",
-			"no keytab or password is set, and the ticket cache cannot be used: %w. Run kinit, or set sasl.gssapi.keytab_path", err)
+			"no keytab or password is set, and the ticket cache cannot be used: %w. "+
+				"Run kinit and Terraform with KRB5CCNAME=FILE:<path> in the environment, because the provider reads tickets only from a file. "+
+				"Or set sasl.gssapi.keytab_path", err)
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ func TestInvalidKerberosFileIsNamed(t *testing.T) {
 		"broken keytab": {kafkaapi.Kerberos{KeytabPath: garbage}, "keytab_path", "the file " + garbage},
 		"no cache":      {kafkaapi.Kerberos{CachePath: "/no/such"}, "keytab_path", "/no/such cannot be read: no such file or directory. Run kinit"},
 		"empty cache":   {kafkaapi.Kerberos{CachePath: "/dev/null"}, "keytab_path", "the file /dev/null is not of the expected format. Run kinit"},
+		"keyring":       {kafkaapi.Kerberos{CachePath: "KEYRING:persistent:1000"}, "keytab_path", "KRB5CCNAME=FILE:"},
 		"broken cache":  {kafkaapi.Kerberos{CachePath: garbage}, "keytab_path", "the file " + garbage},
 	} {
 		var failed *SettingError
