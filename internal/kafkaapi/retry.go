@@ -238,6 +238,12 @@ func maybeDone(code int16) bool {
 	return code == kerr.RequestTimedOut.Code || code == kerr.NetworkException.Code
 }
 
+// IsRejected reports whether Kafka has responded that it does not make a write. After any other error, it may make it.
+func IsRejected(err error) bool {
+	rejected, ok := errors.AsType[*Error](err)
+	return ok && !maybeDone(rejected.Code)
+}
+
 // repeat calls send while it returns true, because of temporary errors, and there is time.
 func (c *Client) repeat(ctx context.Context, send func() bool) {
 	for pauses := c.transport.NewBackoff(); send() && pauses.Left() && pauses.Wait(ctx) == nil; {

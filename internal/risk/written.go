@@ -14,8 +14,10 @@ type Written struct {
 	Edit
 	// Replaced has the values that were set on its level before.
 	Replaced Values
-	// HasEnded says that brokers show the edit, unless it has failed or another tool has overwritten it.
+	// HasEnded says that brokers show the edit, unless another tool has overwritten it.
 	HasEnded bool
+	// Fails chooses the outcome of an edit in progress. It is made unless this is set.
+	Fails bool
 }
 
 // Before turns the present values into those without the earlier writes of an apply, and these writes into edits. That
@@ -26,6 +28,11 @@ func (c Inheritance) Before(earlier []Written) Inheritance {
 	var overwritten []Edit
 
 	for _, w := range slices.Backward(earlier) {
+		if w.Fails { // as if it had not begun, also if a broker shows it already
+			c = c.after(w.only(func(key string) bool { return c.isInEffect(w, key) }).undo(w.Replaced))
+			continue
+		}
+
 		overwritten = append(overwritten, w.only(func(key string) bool { return !c.isInEffect(w, key) }))
 		edit := w.only(func(key string) bool {
 			return !slices.ContainsFunc(overwritten, func(e Edit) bool { return e.IsAt(w.Edit) && e.Changes(key) })
@@ -64,7 +71,7 @@ func (c Inheritance) isInEffect(w Written, key string) bool {
 		layers[TopicLevel] = c.Own
 		shown, isSet := layers[w.Level][key]
 		value, sets := w.Set[key]
-		if !w.HasEnded || isSet == sets && configset.Equal(configset.Unknown, value, shown) {
+		if !w.HasEnded && !w.Fails || isSet == sets && configset.Equal(configset.Unknown, value, shown) {
 			return true
 		}
 	}

@@ -53,7 +53,7 @@ func (e earlierChanges) forWrite(written *Written) earlierChanges {
 
 // hasWritten reports whether an earlier write of a topic matches.
 func (e earlierChanges) hasWritten(topic string, matches func(risk.Edit) bool) bool {
-	return slices.ContainsFunc(e.written.ofTopics[topic], func(w risk.Written) bool { return matches(w.Edit) })
+	return slices.ContainsFunc(e.written.ofTopics[topic], func(w risk.Written) bool { return !w.Fails && matches(w.Edit) })
 }
 
 // edits returns the edits that may reach a topic.

@@ -58,7 +58,8 @@ const (
 	notes
 )
 
-// Check runs all checks on a change, and returns their findings.
+// Check runs all checks on a change, and returns their findings. In an apply, these are the findings of each outcome of
+// the writes in progress.
 func Check(ctx context.Context, f *Facts, change Change) []risk.Finding {
 	if f.kafka == nil {
 		if judged, ok := change.(judgedOffline); ok && f.settings.Offline != "" {
@@ -67,6 +68,14 @@ func Check(ctx context.Context, f *Facts, change Change) []risk.Finding {
 		return nil
 	}
 
+	findings := runChecks(ctx, f, change)
+	for _, failure := range failures(change) {
+		findings = withRisksOfFailure(findings, runChecks(ctx, f, failure))
+	}
+	return findings
+}
+
+func runChecks(ctx context.Context, f *Facts, change Change) []risk.Finding {
 	change.record(f)
 
 	var findings []risk.Finding

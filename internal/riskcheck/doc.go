@@ -9,6 +9,7 @@
 //	facts.go          Facts: the data that one plan reads once
 //	apply.go          ApplyFacts: the facts for the writes that an apply judges itself
 //	written.go        the writes of configs that an apply has begun, and the values that they have replaced
+//	outcomes.go       the ways in which the writes in progress can fail
 //	cluster.go        the requests that Facts may send
 //
 // Each kind of change has a file with the functions of its checks: topicconfigs.go, brokerconfigs.go, newconfigs.go,

@@ -68,28 +68,50 @@ func (a *ApplyFacts) BeginWrite(ctx context.Context, c Configs, replaced map[str
 	}
 	defer turns.Release(needed)
 
-	if passes(a.writes.addingUpWith(c.Entity)) {
-		former := Configs{Entity: c.Entity, Change: configset.Change{Set: replaced}.Only(c.Change.Keys())}
-		a.writes.change(c.Entity, func(writes []risk.Written) []risk.Written {
-			return append(writes, risk.Written{Edit: c.edit(), Replaced: former.edit().Set})
-		})
+	if !passes(a.writes.addingUpWith(c.Entity)) {
+		return nil
+	}
+
+	former := Configs{Entity: c.Entity, Change: configset.Change{Set: replaced}.Only(c.Change.Keys())}
+	a.writes.change(c.Entity, func(writes []risk.Written) []risk.Written {
+		return append(ended(writes, c.Entity), risk.Written{Edit: c.edit(), Replaced: former.edit().Set})
+	})
+
+	// A judged change of replicas adds up with this write, also if the write itself needed no verdict.
+	switch edit := c.edit(); {
+	case !edit.Changes(risk.MinInSync):
+	case edit.Level == risk.TopicLevel:
+		a.Start.planTopicEdit(c.Entity.Name, edit)
+	default:
+		a.Start.planBrokerEdit(edit)
 	}
 	return nil
 }
 
-// EndWrite records that brokers show the write of a topic or a broker, or that it has failed.
+// EndWrite records that brokers show the write of a topic or a broker. A write that gets neither this call nor
+// DropWrite stays in progress, because Kafka may still make it.
 func (a *ApplyFacts) EndWrite(entity kafkaapi.Entity) {
 	if entity.Type == kafkaapi.EntityBroker {
 		a.Expire() // they have the values that topics inherit
 	}
+	a.writes.change(entity, func(writes []risk.Written) []risk.Written { return ended(writes, entity) })
+}
 
-	ended := Configs{Entity: entity}.edit()
+// DropWrite forgets the write of a topic or a broker that Kafka has rejected.
+func (a *ApplyFacts) DropWrite(entity kafkaapi.Entity) {
+	at := Configs{Entity: entity}.edit()
 	a.writes.change(entity, func(writes []risk.Written) []risk.Written {
-		for i, w := range writes {
-			writes[i].HasEnded = w.HasEnded || w.IsAt(ended)
-		}
-		return writes
+		return slices.DeleteFunc(writes, func(w risk.Written) bool { return !w.HasEnded && w.IsAt(at) })
 	})
+}
+
+// ended marks the writes of an entity as ended.
+func ended(writes []risk.Written, entity kafkaapi.Entity) []risk.Written {
+	at := Configs{Entity: entity}.edit()
+	for i, w := range writes {
+		writes[i].HasEnded = w.HasEnded || w.IsAt(at)
+	}
+	return writes
 }
 
 // change replaces the list that has the writes of an entity. It passes a copy, because checks may have the list.

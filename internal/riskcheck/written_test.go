@@ -28,10 +28,7 @@ func applyTo(t *testing.T, g given) applying {
 func passes(*Written) bool { return true }
 
 func (a applying) wrote(c Configs, replaced string) applying {
-	if err := a.BeginWrite(a.t.Context(), c, values(replaced), passes); err != nil {
-		a.t.Fatal(err)
-	}
-	a.EndWrite(c.Entity)
+	a.begins(c, replaced).EndWrite(c.Entity)
 	return a
 }
 

@@ -3,8 +3,10 @@
 package orders_test
 
 import (
+	"maps"
 	"regexp"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -17,16 +19,50 @@ type run struct {
 	tf      *acctest.Terraform
 	cluster *cluster
 
-	// now has all accepted writes. without has none of the apply, but those outside Terraform.
+	// now has the writes that have ended. without has none of the apply, but those outside Terraform.
 	now, without world
 	inProgress   []write
 }
 
-// write is accepted, and not yet shown by all brokers.
+// fate says what becomes of a write.
+type fate struct {
+	reply  reply
+	isMade bool
+}
+
+var (
+	accepted = fate{accept, true}
+	fates    = []fate{accepted, accepted, {reject, false}, {disconnect, true}, {disconnect, false}}
+)
+
+// write has reached the cluster. It waits for its response, or is accepted and not yet shown by all brokers.
 type write struct {
+	receivedWrite
 	entity acctest.Entity
-	change values
+	fate   fate
 	result <-chan acctest.Diagnostics
+}
+
+// outcomes returns the values that the cluster can have when the writes in progress have ended.
+func (r *run) outcomes() []world {
+	all := []world{r.now}
+	for _, w := range r.inProgress {
+		for _, failed := range all {
+			all = append(all, failed.with(w.entity, w.change))
+		}
+	}
+	return all
+}
+
+// fated returns the values that the cluster will have when the writes in progress have ended.
+func (r *run) fated() world {
+	result := r.now
+	for _, w := range r.inProgress {
+		if w.fate.isMade {
+			result = result.with(w.entity, w.change)
+		}
+	}
+	return result
 }
 
 // newRun starts the cluster, and gives the resources their states.
@@ -35,11 +71,11 @@ func newRun(t *testing.T, s *scenario) *run {
 	r := &run{scenario: s, t: t, cluster: startCluster(t, s), now: s.start, without: s.start}
 	r.tf = acctest.New(t, acctest.Values{"bootstrap_servers": r.cluster.addresses[:1], "plan_validation": "off"})
 
-	planning, applying := r.tf.Walk(), r.tf.ApplyWalk()
+	planning, applying := sync.OnceValue(r.tf.Walk), sync.OnceValue(r.tf.ApplyWalk)
 	for _, res := range s.resources {
 		res.state = r.tf.Resource(res.typeName())
 		if res.from != nil {
-			applying.Apply(planning.Plan(res.state, res.block(res.from, false)), nil).NoErrors(t)
+			applying().Apply(planning().Plan(res.state, res.block(res.from, false)), nil).NoErrors(t)
 		}
 	}
 
@@ -55,6 +91,13 @@ func (r *run) plan() (errs acctest.Diagnostics) {
 		errs = append(errs, res.plan.Diagnostics.Errors()...)
 	}
 	return errs
+}
+
+// planWithoutReview makes a plan that passes with any risk. Its apply accepts none.
+func (r *run) planWithoutReview() {
+	r.tf.Provider["accept_risks"] = []string{"*:*"}
+	r.plan().NoErrors(r.t)
+	delete(r.tf.Provider, "accept_risks")
 }
 
 var proposal = regexp.MustCompile(`add "([^"]+)" to accept_risks`)
@@ -84,9 +127,13 @@ func (r *run) approve() {
 	r.plan().NoErrors(r.t)
 }
 
-// begin ends some writes in progress, and applies a resource until the cluster accepts its write or it ends.
-func (r *run) begin(walk *acctest.Walk, res *resource) (isWritten bool, errs acctest.Diagnostics) {
+// makeRoom ends some writes in progress, and always that of the entity of a resource.
+func (r *run) makeRoom(res *resource) {
 	r.finish(func(w write) bool { return w.entity == res.entity || r.oneIn(2) })
+}
+
+// begin applies a resource until the cluster gets its write or it ends.
+func (r *run) begin(walk *acctest.Walk, res *resource) (isWritten bool, errs acctest.Diagnostics) {
 	r.t.Logf("The %s begins, with %d writes in progress", res, len(r.inProgress))
 
 	result := make(chan acctest.Diagnostics, 1)
@@ -98,16 +145,23 @@ func (r *run) begin(walk *acctest.Walk, res *resource) (isWritten bool, errs acc
 	select {
 	case diags := <-result:
 		return false, diags.Errors()
-	case change := <-r.cluster.accepted:
-		r.t.Log("It writes", change)
-		late := r.IntN(liveBrokers)
-		r.cluster.show(res.entity, change, func(id int) bool { return id != late && res.entity != acctest.Broker(id) && r.oneIn(2) })
-		r.now, r.inProgress = r.now.with(res.entity, change), append(r.inProgress, write{res.entity, change, result})
+	case received := <-r.cluster.received:
+		w := write{received, res.entity, pick(r.scenario, fates...), result}
+		r.t.Logf("It writes %v, with the fate %+v", w.change, w.fate)
+		r.inProgress = append(r.inProgress, w)
+
+		if w.fate.isMade {
+			late := r.IntN(liveBrokers)
+			r.cluster.show(w.entity, w.change, func(id int) bool { return id != late && w.entity != acctest.Broker(id) && r.oneIn(2) })
+		}
+		if w.fate == accepted {
+			w.reply <- accept
+		}
 		return true, nil
 	}
 }
 
-// finish lets all brokers show some writes, and waits for their resources.
+// finish gives some writes their fate, and waits for their resources.
 func (r *run) finish(ends func(write) bool) {
 	var others []write
 	for _, w := range r.inProgress {
@@ -116,9 +170,21 @@ func (r *run) finish(ends func(write) bool) {
 			continue
 		}
 
-		r.cluster.show(w.entity, w.change, allBrokers)
-		if errs := (<-w.result).Errors(); len(errs) > 0 {
+		if w.fate.isMade {
+			r.cluster.show(w.entity, w.change, allBrokers)
+			r.now = r.now.with(w.entity, w.change)
+		}
+		if w.fate != accepted {
+			w.reply <- w.fate.reply
+		}
+
+		errs := (<-w.result).Errors()
+		r.cluster.setLost(w.entity, false)
+		switch isShown := maps.Equal(r.now[w.entity], r.now.with(w.entity, w.change)[w.entity]); {
+		case w.fate.isMade && len(errs) > 0:
 			r.t.Errorf("The write to %s has failed: %s", w.entity, errs)
+		case !isShown && len(errs) == 0:
+			r.t.Errorf("The write to %s was not made, and has no error", w.entity)
 		}
 	}
 	r.inProgress = others

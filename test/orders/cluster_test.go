@@ -3,6 +3,7 @@
 package orders_test
 
 import (
+	"net"
 	"net/netip"
 	"slices"
 	"sync"
@@ -16,15 +17,32 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-// cluster accepts each write, and shows it only when the test says so. It deletes no record.
+// cluster responds to a write, and shows it, only as the test says. It deletes no record.
 type cluster struct {
 	addresses []string
 	topics    []topic
-	accepted  chan values
+	received  chan receivedWrite
 
 	mu    sync.Mutex
 	shown [liveBrokers]world
+	// lost has the entities whose last write got no response.
+	lost map[acctest.Entity]bool
 }
+
+// receivedWrite waits for its reply.
+type receivedWrite struct {
+	change values
+	reply  chan<- reply
+}
+
+type reply int
+
+const (
+	accept reply = iota
+	reject
+	// disconnect loses the response. If the provider repeats the write, the cluster rejects it.
+	disconnect
+)
 
 func startCluster(t *testing.T, s *scenario) *cluster {
 	fake, err := kfake.NewCluster(kfake.NumBrokers(liveBrokers))
@@ -33,13 +51,19 @@ func startCluster(t *testing.T, s *scenario) *cluster {
 	}
 	t.Cleanup(fake.Close)
 
-	c := &cluster{addresses: fake.ListenAddrs(), topics: s.topics, accepted: make(chan values, len(s.resources))}
+	c := &cluster{addresses: fake.ListenAddrs(), topics: s.topics, received: make(chan receivedWrite, len(s.resources))}
+	c.lost = map[acctest.Entity]bool{}
 	for id := range c.shown {
 		c.shown[id] = s.start
 	}
 
 	fake.Control(func(request kmsg.Request) (kmsg.Response, error, bool) {
 		fake.KeepControl()
+		if write, isWrite := request.(*kmsg.IncrementalAlterConfigsRequest); isWrite {
+			response, err := c.alterConfigs(fake, write)
+			return response, err, true
+		}
+
 		response := c.respond(fake.CurrentNode(), request)
 		return response, nil, response != nil
 	})
@@ -67,8 +91,6 @@ func (c *cluster) respond(broker int32, request kmsg.Request) kmsg.Response {
 		return c.metadata(request)
 	case *kmsg.DescribeConfigsRequest:
 		return c.describeConfigs(broker, request)
-	case *kmsg.IncrementalAlterConfigsRequest:
-		return c.alterConfigs(request)
 	case *kmsg.ListOffsetsRequest:
 		return c.listOffsets(request)
 	case *kmsg.DescribeLogDirsRequest:
@@ -153,7 +175,8 @@ func (c *cluster) synonyms(broker int32, e acctest.Entity, config *config) (all 
 	return append(all, synonym{Name: config.ofBroker, Value: &config.static, Source: kmsg.ConfigSourceDefaultConfig})
 }
 
-func (c *cluster) alterConfigs(request *kmsg.IncrementalAlterConfigsRequest) kmsg.Response {
+// alterConfigs returns an error to close the connection.
+func (c *cluster) alterConfigs(fake *kfake.Cluster, request *kmsg.IncrementalAlterConfigsRequest) (kmsg.Response, error) {
 	response := request.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
 	for _, asked := range request.Resources {
 		e, change := acctest.Entity{Type: asked.ResourceType, Name: asked.ResourceName}, values{}
@@ -165,10 +188,34 @@ func (c *cluster) alterConfigs(request *kmsg.IncrementalAlterConfigsRequest) kms
 			}
 		}
 
-		c.accepted <- change
-		response.Resources = append(response.Resources, kmsg.IncrementalAlterConfigsResponseResource{ResourceType: e.Type, ResourceName: e.Name})
+		given := reject
+		if !c.setLost(e, false) {
+			replies := make(chan reply, 1)
+			c.received <- receivedWrite{change, replies}
+			fake.SleepControl(func() { given = <-replies })
+		}
+
+		result := kmsg.IncrementalAlterConfigsResponseResource{ResourceType: e.Type, ResourceName: e.Name}
+		switch given {
+		case accept:
+		case reject:
+			result.ErrorCode = kerr.PolicyViolation.Code
+		case disconnect:
+			c.setLost(e, true)
+			return nil, net.ErrClosed
+		}
+		response.Resources = append(response.Resources, result)
 	}
-	return response
+	return response, nil
+}
+
+// setLost records whether the last write of an entity got no response, and returns what was recorded before.
+func (c *cluster) setLost(e acctest.Entity, isLost bool) (wasLost bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	wasLost, c.lost[e] = c.lost[e], isLost
+	return wasLost
 }
 
 func (c *cluster) listOffsets(request *kmsg.ListOffsetsRequest) kmsg.Response {

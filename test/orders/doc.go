@@ -3,7 +3,7 @@
 // Package orders plans and applies random changes of configs in random orders, without brokers. It tests which writes
 // an apply stops. Tests with real brokers cover how Kafka behaves.
 //
-//	orders_test.go    the two properties
+//	orders_test.go    the three properties
 //	scenario_test.go  the cluster and the resources of a seed
 //	apply_test.go     the plan, and an apply with writes in progress
 //	harm_test.go      the effective values and their harm, without the provider's functions

@@ -4,6 +4,7 @@ package orders_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,6 +13,8 @@ import (
 	"strconv"
 	"sync/atomic"
 	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // eachSeed runs SIMULATION_RUNS seeds, beginning with SIMULATION_SEED. try counts the cases that the test is there for.
@@ -54,6 +57,7 @@ func TestApprovedApplyPasses(t *testing.T) {
 		walk := r.tf.ApplyWalk()
 		defer r.finish(allWrites)
 		for _, res := range shuffled(s, s.resources) {
+			r.makeRoom(res)
 			isWritten, errs := r.begin(walk, res)
 			errs.NoErrors(t)
 			if isWritten && len(r.inProgress) > 1 {
@@ -64,7 +68,8 @@ func TestApprovedApplyPasses(t *testing.T) {
 	})
 }
 
-// The apply has no entry of accept_risks, so each harm of a write that it judges must stop that write.
+// The apply has no entry of accept_risks, so each harm of a write that it judges must stop that write, whatever becomes
+// of the writes in progress.
 func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 	eachSeed(t, "stops", func(t *testing.T, s *scenario) (stops int64) {
 		for _, res := range s.resources {
@@ -72,9 +77,7 @@ func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 		}
 
 		r := newRun(t, s)
-		r.tf.Provider["accept_risks"] = []string{"*:*"}
-		r.plan().NoErrors(t)
-		delete(r.tf.Provider, "accept_risks")
+		r.planWithoutReview()
 
 		for _, res := range s.resources {
 			if s.oneIn(3) {
@@ -85,7 +88,11 @@ func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 		walk := r.tf.ApplyWalk()
 		defer r.finish(allWrites)
 		for _, res := range shuffled(s, s.resources) {
-			found := r.unreviewedHarms(res)
+			r.makeRoom(res)
+			var found []string
+			for _, present := range r.outcomes() {
+				found = append(found, r.unreviewedHarms(res, present)...)
+			}
 
 			switch isWritten, errs := r.begin(walk, res); {
 			case isWritten && len(found) > 0:
@@ -103,18 +110,75 @@ func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 	})
 }
 
+func TestWriteThatFailsProtectsNothing(t *testing.T) {
+	eachSeed(t, "stops that only a failed write needs", func(t *testing.T, s *scenario) (stops int64) {
+		s.handOver()
+		r := newRun(t, s)
+		r.planWithoutReview()
+
+		walk, hoped := r.tf.ApplyWalk(), s.start
+		defer r.finish(allWrites)
+		for _, res := range s.resources {
+			r.makeRoom(res)
+			found, change := r.unreviewedHarms(res, r.fated()), difference(s.start[res.entity], res.to)
+
+			switch isWritten, _ := r.begin(walk, res); {
+			case isWritten && len(found) > 0:
+				t.Fatalf("The write was not stopped for %q", found)
+			case isWritten:
+				hoped = hoped.with(res.entity, change)
+			case len(found) > 0 && len(r.unreviewedHarms(res, hoped)) == 0:
+				stops++
+			}
+		}
+		return stops
+	})
+}
+
+// The resource has given up, but Kafka may still make its write.
+func TestWriteWithoutOutcomeStaysInProgress(t *testing.T) {
+	month := values{retentionMs: days(30)}
+	s := newScenario(1)
+	s.topics = []topic{{name: "orders", replicas: []int32{0}, inSync: []int32{0}, oldest: 10 * day, recordBytes: 100}}
+	s.start = world{acctest.Topic("orders"): month, acctest.ClusterDefault: month}
+	ofDefault, ofTopic := &resource{entity: acctest.ClusterDefault, to: values{}}, &resource{entity: acctest.Topic("orders"), to: values{}}
+	s.resources = []*resource{ofDefault, ofTopic}
+
+	r := newRun(t, s)
+	r.planWithoutReview()
+	walk := r.tf.ApplyWalk()
+
+	ctx, timeOut := context.WithCancel(t.Context())
+	go func() {
+		received := <-r.cluster.received
+		timeOut()
+		<-t.Context().Done()
+		received.reply <- accept
+	}()
+	r.tf.Context = ctx
+	walk.Apply(ofDefault.plan, nil).One(t).Expect(t, "interrupted")
+
+	r.tf.Context = nil
+	defer r.finish(allWrites)
+	isWritten, errs := r.begin(walk, ofTopic)
+	if isWritten {
+		t.Fatal("The reset counts on a default that Kafka may still remove")
+	}
+	errs.Expect(t, "Risk: data_loss:orders")
+}
+
 // unreviewedHarms returns the harms that a resource would do both to the present values and to those without the apply.
 // The part of an update or a destroy that replaces values of the state is approved, and counts as made.
-func (r *run) unreviewedHarms(res *resource) []string {
+func (r *run) unreviewedHarms(res *resource, present world) []string {
 	e := res.entity
-	change, approved := difference(r.now[e], res.to), values{}
+	change, approved := difference(present[e], res.to), values{}
 	if res.from != nil {
 		change = difference(res.from, res.to)
 		approved = maps.Clone(change)
-		maps.DeleteFunc(approved, func(c *config, _ string) bool { return r.now[e][c] != res.from[c] })
+		maps.DeleteFunc(approved, func(c *config, _ string) bool { return present[e][c] != res.from[c] })
 	}
 
-	result := r.now.with(e, change)
+	result := present.with(e, change)
 	toFormer := harms(r.topics, r.without.with(e, approved), result)
-	return slices.DeleteFunc(harms(r.topics, r.now.with(e, approved), result), func(harm string) bool { return !slices.Contains(toFormer, harm) })
+	return slices.DeleteFunc(harms(r.topics, present.with(e, approved), result), func(harm string) bool { return !slices.Contains(toFormer, harm) })
 }

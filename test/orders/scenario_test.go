@@ -170,6 +170,24 @@ func (s *scenario) addEntity(e acctest.Entity) {
 	s.resources = append(s.resources, pick(s, [][]*resource{nil, {create}, {create}, {update}, {destroy}, {destroy, create}}...)...)
 }
 
+// handOver replaces the configs and the resources. The first resource sets a value that the records need, and the next
+// one resets it on another level. A third may do either.
+func (s *scenario) handOver() {
+	needed := pick(s, values{retentionMs: days(30)}, values{maxBytes: "5000000"})
+	t := &s.topics[0]
+	t.oldest, t.recordBytes, s.topics = 10*day, 2_000_000, s.topics[:1]
+	levels := shuffled(s, []acctest.Entity{acctest.Topic(t.name), acctest.Broker(int(t.replicas[0])), acctest.ClusterDefault})
+
+	s.start, s.resources = world{}, nil
+	for i, e := range levels[:2+s.IntN(2)] {
+		from, to := needed, values{}
+		if i == 0 || i == 2 && s.oneIn(2) {
+			from, to = to, from
+		}
+		s.start[e], s.resources = from, append(s.resources, &resource{entity: e, to: to, isUnnamed: true})
+	}
+}
+
 // changed returns values of which some are set, some are reset and some stay.
 func (s *scenario) changed(from values) values {
 	to := values{}

@@ -165,17 +165,16 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 
 // write sends a change and waits until brokers show it. It warns if the change has not taken effect.
 func (o *operation) write(ctx context.Context, change configset.Change) error {
-	if hasRisks(o.Entity) {
-		defer o.Run.ApplyFacts().EndWrite(o.Entity)
-	}
-
 	o.resets = change.Delete
 	confirm := o.Rules.BeforeWrite(ctx, o.planned(change))
 	change, err := o.keepThrottle(ctx, change)
-	if err != nil {
-		return err
+	if err == nil {
+		err = o.Run.Kafka.AlterConfigs(ctx, o.alteration(change), false)[0].Err
 	}
-	if err := o.Run.Kafka.AlterConfigs(ctx, o.alteration(change), false)[0].Err; err != nil {
+	if err != nil {
+		if hasRisks(o.Entity) && kafkaapi.IsRejected(err) {
+			o.Run.ApplyFacts().DropWrite(o.Entity)
+		}
 		return err
 	}
 
@@ -186,5 +185,8 @@ func (o *operation) write(ctx context.Context, change configset.Change) error {
 	o.remembered.ShownAsDefault = append(without(o.remembered.ShownAsDefault, change.Keys()), asDefault...)
 
 	o.diags.Append(confirm(ctx)...)
+	if hasRisks(o.Entity) {
+		o.Run.ApplyFacts().EndWrite(o.Entity)
+	}
 	return nil
 }
