@@ -43,10 +43,13 @@ func (a *applying) warnOfRaisedMinimum(c comparison) {
 		return
 	}
 
-	a.diags.AddWarning(fmt.Sprintf("Topic %q gets fewer replicas than min.insync.replicas", a.Topic), fmt.Sprintf(
-		"Partition %d gets %s, and this apply has raised min.insync.replicas to more than that. "+
-			"Kafka cannot keep that many copies of a record. Declare more replicas, or a lower minimum.",
-		below[0], display.Count(len(c.wanted[below[0]]), "replica")))
+	detail := fmt.Sprintf("Partition %d gets %s, and this apply has raised min.insync.replicas to more than that. "+
+		"Kafka cannot keep that many copies of a record.", below[0], display.Count(len(c.wanted[below[0]]), "replica"))
+	if copied := a.replicaChange(c).Copied; len(copied) > 0 && copied[0].Replicas < int64(c.presentMinInSync) {
+		detail += fmt.Sprintf(" While it copies partition %d, Kafka rejects producers with acks=all (NOT_ENOUGH_REPLICAS).", copied[0].Partition)
+	}
+	a.diags.AddWarning(fmt.Sprintf("Topic %q gets fewer replicas than min.insync.replicas", a.Topic),
+		detail+" Declare more replicas, or a lower minimum.")
 }
 
 // recheckCount is recheck for a change without replica lists.
