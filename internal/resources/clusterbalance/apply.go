@@ -146,6 +146,8 @@ func (a *applying) nextPart(w *work) *work {
 		a.diags.Append(impossible(err))
 		return nil
 	}
+	// The first round waits for other tools in any case, because the plan may have announced that.
+	part.skipsOthers = reason != "" && a.copied > 0
 	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 {
 		return nil
 	}
@@ -165,6 +167,7 @@ func (a *applying) demotions(w *work) *work {
 	if len(part.moves) == 0 {
 		return nil
 	}
+	part.skipsOthers = true
 	return part
 }
 

@@ -5,6 +5,8 @@ package clusterbalance
 import (
 	"strings"
 	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
 func TestBoundCutsTheWork(t *testing.T) {
@@ -90,4 +92,38 @@ func TestRoundThatMayNotCopyStillDemotes(t *testing.T) {
 			t.Errorf("%s: another round follows the demotion", limit)
 		}
 	}
+}
+
+// Another tool moves partition 0 off broker 1. Partition 1 is still to be copied off it, and broker 2 is to be demoted.
+func TestRoundThatMayNotCopyDoesNotWaitForAnotherTool(t *testing.T) {
+	d := copying([]int32{1}, []int32{2, 3})
+	g := emptying(1)
+	g.Demoted, g.MaxBytes = []int32{2}, 4*gib
+	all, two := map[int32]string{1: "", 2: "", 3: ""}, map[int32]string{1: "", 2: ""}
+
+	for limit, c := range map[string]struct {
+		apply *applying
+		waits bool
+	}{
+		"no limit":              {&applying{goal: g}, true},
+		"max_bytes":             {&applying{goal: g, copied: g.MaxBytes}, false},
+		"the bytes of the plan": {&applying{goal: g, copied: gib, bound: bound{&reviewed{Bytes: gib, Racks: all}, true}}, false},
+		"the first round":       {&applying{goal: g, bound: bound{&reviewed{Racks: all}, true}}, true},
+		"a broker has come":     {&applying{goal: g, copied: gib, bound: bound{&reviewed{Racks: two}, false}}, false},
+	} {
+		part := c.apply.nextPart(d.decide(t, g))
+		if part == nil || len(part.moves) == 0 {
+			t.Errorf("%s: the round does not demote", limit)
+		} else if waits := len(part.waitJobs()) > 0; waits != c.waits {
+			t.Errorf("%s: the round waits: %t", limit, waits)
+		}
+	}
+}
+
+func TestDurationNamesTheRateThatItComesFrom(t *testing.T) {
+	w := onBrokers(2, 1, []int32{1}).decide(t, emptying(1))
+	slow := map[int32]throttle.Limits{2: {In: 1 << 10, Out: gib, Others: true}}
+
+	expectSays(t, w, conditions{throttle: gib}, "With the throttle of 1.0 GiB/s, this takes at least 1s.")
+	expectSays(t, w, conditions{throttle: gib, limits: slow}, "(1024 bytes per second) on broker 2, this takes at least 291h")
 }

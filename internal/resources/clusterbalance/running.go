@@ -83,7 +83,7 @@ func (c *cluster) resumes(p *partition) bool { return p.isMoving && p.isOwn && c
 // follows reports whether an apply waits for a reassignment of another tool, because that takes a replica off a broker
 // to empty.
 func (w *work) follows(p *partition) bool {
-	if !p.isMoving || p.isOwn {
+	if !p.isMoving || p.isOwn || w.skipsOthers {
 		return false
 	}
 
