@@ -186,3 +186,26 @@ func counterpart(name string) string {
 	}
 	return "log." + name
 }
+
+// unitMillis has the units in which the names of configs can end, apart from "ms".
+var unitMillis = map[string]int64{".seconds": 1000, ".minutes": 60_000, ".hours": 3_600_000, ".days": 86_400_000}
+
+// TimeUnit returns the unit in which a name ends, such as "hour", and its milliseconds. They are 0 if it has none.
+func TimeUnit(name string) (unit string, millis int64) {
+	suffix := path.Ext(name)
+	return strings.TrimSuffix(strings.TrimPrefix(suffix, "."), "s"), unitMillis[suffix]
+}
+
+// InMilliseconds returns the known config in milliseconds for a name with a TimeUnit, which may be that of another
+// level. Kafka reads names such as log.retention.hours only from the properties file of a broker.
+func InMilliseconds(name string, known []string) (string, bool) {
+	if _, millis := TimeUnit(name); millis == 0 {
+		return "", false
+	}
+
+	other := strings.TrimSuffix(name, path.Ext(name)) + ".ms"
+	if !slices.Contains(known, other) {
+		other = counterpart(other)
+	}
+	return other, slices.Contains(known, other)
+}

@@ -145,8 +145,22 @@ func DidYouMean(key string, known []string) string {
 	if slices.Contains(known, key) {
 		return ""
 	}
+	if hint := UseMilliseconds(key, known); hint != "" {
+		return hint
+	}
 	if nearest, ok := configset.Nearest(key, known); ok {
 		return fmt.Sprintf("Did you mean %q? ", nearest)
 	}
 	return ""
+}
+
+// UseMilliseconds returns the sentences for a key such as log.retention.hours, and a blank after them. They name the known
+// config in milliseconds. It is empty for other keys.
+func UseMilliseconds(key string, known []string) string {
+	other, ok := configset.InMilliseconds(key, known)
+	if !ok {
+		return ""
+	}
+	unit, millis := configset.TimeUnit(key)
+	return fmt.Sprintf("Did you mean %q? Convert the value to milliseconds: 1 %s is %d. ", other, unit, millis)
 }

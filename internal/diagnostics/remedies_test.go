@@ -96,3 +96,29 @@ func TestAdviceForALostDiskWarnsAndPointsToTheManual(t *testing.T) {
 		t.Errorf("The guide lacks the section %q: %v", section, err)
 	}
 }
+
+func TestHintForATimeInAnotherUnit(t *testing.T) {
+	topic := []string{"retention.ms", "segment.ms", "segment.jitter.ms"}
+	broker := []string{"log.retention.ms", "log.retention.hours", "offsets.retention.minutes"}
+
+	for _, c := range []struct {
+		key        string
+		known      []string
+		name, unit string
+	}{
+		{"log.retention.hours", topic, "retention.ms", "1 hour is 3600000"},
+		{"log.retention.minutes", topic, "retention.ms", "1 minute is 60000"},
+		{"retention.seconds", topic, "retention.ms", "1 second is 1000"},
+		{"retention.days", topic, "retention.ms", "1 day is 86400000"},
+		{"log.roll.hours", topic, "segment.ms", "1 hour is 3600000"},
+		{"log.roll.jitter.hours", topic, "segment.jitter.ms", "1 hour is 3600000"},
+		{"retention.hours", broker, "log.retention.ms", "1 hour is 3600000"},
+	} {
+		if got := DidYouMean(c.key, c.known); !strings.Contains(got, `"`+c.name+`"`) || !strings.Contains(got, c.unit) {
+			t.Errorf("%s: %q", c.key, got)
+		}
+	}
+	if got := DidYouMean("offsets.retention.minutes", topic) + DidYouMean("log.retention.hours", broker); got != "" {
+		t.Errorf("A name without a counterpart, or a known one, gets %q", got)
+	}
+}

@@ -334,12 +334,13 @@ func (e *export) summarize() {
 	}
 	changes := "nothing in Kafka"
 	if e.changed > 0 {
-		changes = english.Plural(e.changed, "topic", "") + ": see the warnings"
+		changes = english.Plural(e.changed, "topic", "") + " (see the warnings)"
 	}
 	fmt.Fprintln(e.out, "  terraform init")
-	fmt.Fprintf(e.out, "  terraform plan      # imports all resources and changes %s\n", changes)
+	fmt.Fprintln(e.out, "  terraform plan")
+	fmt.Fprintf(e.out, "\nThe plan imports all resources and changes %s. Apply it:\n", changes)
 	fmt.Fprintln(e.out, "  terraform apply")
-	fmt.Fprintf(e.out, "  rm *%s     # the import blocks are not needed any more\n", importSuffix)
+	fmt.Fprintf(e.out, "\nAfter the apply, delete the import blocks:\n  rm *%s\n", importSuffix)
 }
 
 var plainPath = regexp.MustCompile(`^[\w./-]+$`)

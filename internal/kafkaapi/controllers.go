@@ -98,8 +98,8 @@ func (c *Client) valuesOfAnyBroker(ctx context.Context, keys ...string) map[stri
 // controllerRemedy returns the remedy for an error that concerns the controllers, empty for every other error.
 func controllerRemedy(err error) string {
 	if controller, ok := errors.AsType[*ControllerError](err); ok {
-		return fmt.Sprintf("Use the ID of a broker. To read or change the configs of the controller, run kafka-configs.sh "+
-			"--bootstrap-controller with its address and --entity-type brokers --entity-name %d.", controller.ID)
+		return fmt.Sprintf("Use the ID of a broker. To read the configs of the controller, run this with its address:\n\n"+
+			"  kafka-configs.sh --bootstrap-controller HOST:PORT --describe --entity-type brokers --entity-name %d", controller.ID)
 	}
 
 	rejected, ok := errors.AsType[*Error](err)

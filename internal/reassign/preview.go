@@ -183,6 +183,21 @@ func (p Preview) Duration(configured int64, limits map[int32]throttle.Limits) (l
 	return longest
 }
 
+// OtherRateText returns the sentences about the Duration if it comes from another rate than the configured one, or "".
+func (p Preview) OtherRateText(configured int64, limits map[int32]throttle.Limits) string {
+	longest := p.Duration(configured, limits)
+	for _, id := range p.Brokers() {
+		for _, side := range []struct{ bytes, rate int64 }{{p.Flows[id].In, limits[id].In}, {p.Flows[id].Out, limits[id].Out}} {
+			if longest > 0 && side.rate != configured && CopyTime(side.bytes, side.rate) == longest {
+				return fmt.Sprintf("With the rate of %s on broker %d, this takes at least %s. To copy faster, raise "+
+					"leader.replication.throttled.rate and follower.replication.throttled.rate there.",
+					throttle.Speed(side.rate), id, longest)
+			}
+		}
+	}
+	return ""
+}
+
 // maxCopySeconds is a hundred years, which a time.Duration can hold.
 const maxCopySeconds = 100 * 365 * 24 * 3600
 

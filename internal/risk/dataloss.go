@@ -174,7 +174,7 @@ func (l Loss) Findings(records Records) []Finding {
 		findings = slices.DeleteFunc(findings, Finding.IsNote)
 		findings = append(findings, Harm(Outage, l.Topic, fmt.Sprintf("Internal topic %q will be deleted", l.Topic),
 			"Kafka keeps the offsets of groups or the state of transactions in this internal topic, and all clients lose them. "+
-				"To keep the topic, use a removed block with destroy = false, or terraform state rm."))
+				"To keep the topic, use a removed block with destroy = false, or terraform state rm ADDRESS."))
 	}
 	return findings
 }
@@ -185,7 +185,7 @@ func (l Loss) recordFindings(records Records) []Finding {
 
 	switch {
 	case isOffline && l.has(byElection):
-		detail := l.Causes() + " A partition has no leader now, so its records cannot be counted."
+		detail := l.causesBefore() + "A partition has no leader now, so its records cannot be counted."
 		return []Finding{l.harm(UnreadDataLoss, "will", detail)}
 	case records.NotRead != "":
 		return []Finding{l.notChecked(UnreadDataLoss, records.NotRead)}
@@ -243,7 +243,7 @@ func (l Loss) counted(records Records) []Finding {
 	if slices.ContainsFunc(l.causes, isPartial) {
 		verb = "may"
 	}
-	text := fmt.Sprintf("%s Kafka deletes %s.", l.Causes(), lost.amount())
+	text := fmt.Sprintf("%sKafka deletes %s.", l.causesBefore(), lost.amount())
 
 	if isUnread(lags) {
 		if !slices.ContainsFunc(lags, lag.isCertain) {
@@ -257,7 +257,7 @@ func (l Loss) counted(records Records) []Finding {
 		if lost.Count() > 0 {
 			now = lost.amount()
 		}
-		return []Finding{l.harm(UnreadDataLoss, "may", fmt.Sprintf("%s Kafka deletes %s now, and %s within %s.%s", l.Causes(), now,
+		return []Finding{l.harm(UnreadDataLoss, "may", fmt.Sprintf("%sKafka deletes %s now, and %s within %s.%s", l.causesBefore(), now,
 			records.only(l.firstKeptSoon).amount(), display.Duration(lookAhead.Milliseconds()), linesOfLags(soon)))}
 	}
 
@@ -265,11 +265,11 @@ func (l Loss) counted(records Records) []Finding {
 	case lost.Count() > 0:
 		return []Finding{l.harm(DataLoss, verb, text+linesOfLags(lags))}
 	case l.startsCompaction(records):
-		return []Finding{l.harm(DataLoss, "may", fmt.Sprintf("%s The topic has %s. %s only delays their compaction: "+
-			"Kafka rejects records without a key at once.", l.Causes(), records.amount(), minCompactionLag))}
+		return []Finding{l.harm(DataLoss, "may", fmt.Sprintf("%sThe topic has %s. %s only delays their compaction: "+
+			"Kafka rejects records without a key at once.", l.causesBefore(), records.amount(), minCompactionLag))}
 	case l.losesState(records):
-		return []Finding{l.harm(DataLoss, "will", fmt.Sprintf("%s The topic holds the state of %s in %s, and loses each key that "+
-			"is not written again in time. Keep the present %s.", l.Causes(), l.State.Of, records.amount(), cleanupPolicy))}
+		return []Finding{l.harm(DataLoss, "will", fmt.Sprintf("%sThe topic holds the state of %s in %s, and loses each key that "+
+			"is not written again in time. Keep the present %s.", l.causesBefore(), l.State.Of, records.amount(), cleanupPolicy))}
 	default:
 		return l.later(fmt.Sprintf("topic %q", l.Topic), records)
 	}
@@ -319,6 +319,15 @@ func (l Loss) Causes() string {
 		lines = append(lines, line)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// causesBefore returns the causes for a sentence that is about all of them. After several, that begins a new line.
+func (l Loss) causesBefore() string {
+	causes := l.Causes()
+	if strings.Contains(causes, "\n") {
+		return causes + "\n"
+	}
+	return causes + " "
 }
 
 // brokerName names a key of Inheritance.Brokers.

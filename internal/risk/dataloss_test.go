@@ -41,6 +41,34 @@ func TestUnreadRecordsMessage(t *testing.T) {
 	}
 }
 
+func TestCountOfSeveralCausesHasALineOfItsOwn(t *testing.T) {
+	got := lossOf(nil, Values{retentionMs: "86400000", retentionBytes: "5000"}).Findings(Records{
+		Partitions: []Partition{{Kept: 3, End: 10, Bytes: 1000}},
+	})
+
+	if !strings.Contains(fmt.Sprint(got), "\nKafka deletes up to 3 records") {
+		t.Errorf("got %v", got)
+	}
+}
+
+// The resource that takes a value over can be planned later, so the note cannot know of it.
+func TestNoteAboutReturningConfigsSaysWhenItDoesNotApply(t *testing.T) {
+	got := fmt.Sprint(returningNote(Edit{Level: BrokerLevel}, []string{"log.retention.ms: 7 days -> 1 day"}))
+
+	if !strings.Contains(got, "Ignore this note if another resource") {
+		t.Error(got)
+	}
+}
+
+// A kafka_topic_config in the same plan does not lift the stop.
+func TestAdviceForACopyBelowTheMinimumNamesAnApplyOfItsOwn(t *testing.T) {
+	got := fmt.Sprint(Copy(ReplicaCount{Topic: "orders", Replicas: 1, InSync: 1}, 2))
+
+	if !strings.Contains(got, "min.insync.replicas = 1 in an apply of its own") {
+		t.Error(got)
+	}
+}
+
 func TestRecordsThatEachRuleReaches(t *testing.T) {
 	compacted := Values{cleanupPolicy: "compact", minCompactionLag: "5000"}
 	tiered := Values{remoteStorage: "true"}

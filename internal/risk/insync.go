@@ -152,8 +152,9 @@ func Copy(p ReplicaCount, minimum int64) []Finding {
 	}
 	return []Finding{Harm(Outage, p.Topic, failsDuringCopy(p.Topic),
 		fmt.Sprintf("min.insync.replicas is %d, but partition %d has %s. Until its new replica is complete, Kafka rejects "+
-			"producers with acks=all (NOT_ENOUGH_REPLICAS), and consumers get no new records. To avoid this, set "+
-			"min.insync.replicas = %d until the copy is complete.", minimum, p.Partition, display.Count(p.Replicas, "replica"), p.Replicas))}
+			"producers with acks=all (NOT_ENOUGH_REPLICAS), and consumers get no new records. To avoid this, first set "+
+			"min.insync.replicas = %d in an apply of its own, without the change of replicas. Raise it again when the copy is complete.",
+			minimum, p.Partition, display.Count(p.Replicas, "replica"), p.Replicas))}
 }
 
 func failsDuringCopy(topic string) string {

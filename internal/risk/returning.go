@@ -64,6 +64,7 @@ func returningNote(removal Edit, differences []string) Finding {
 		"This change leaves %[1]s without dynamic configs. Because of a fault in Kafka, a broker that restarts before its next "+
 			"metadata snapshot can load the removed values again. It then deletes records sooner:\n\n  %[2]s\n\n"+
 			"After the apply, wait for the next snapshot before a restart. That takes up to an hour by default "+
-			"(metadata.log.max.snapshot.interval.ms). Or keep one config on %[1]s: for example, declare the inherited value.",
+			"(metadata.log.max.snapshot.interval.ms). Or keep one config on %[1]s: for example, declare the inherited value.\n\n"+
+			"Ignore this note if another resource of this plan sets the removed values at another level, so that they stay in effect.",
 		placesOf([]Edit{removal}), strings.Join(slices.Compact(differences), "\n  ")))
 }

@@ -208,6 +208,9 @@ func TestEveryBrokerOfAPlanIsChecked(t *testing.T) {
 	static := values{"broker_id": 2, "config": configs{"num.partitions": "3"}}
 	w.Plan(h.Resource(brokerConfig), static).Diagnostics.One(t).Expect(t, "broker 2", "cannot be updated dynamically")
 
+	hours := values{"broker_id": 3, "config": configs{"log.roll.hours": "1"}}
+	w.Plan(h.Resource(brokerConfig), hours).Diagnostics.One(t).Expect(t, `Did you mean "log.roll.ms"? Convert the value`)
+
 	mistyped := values{"cluster_default": true, "config": configs{jitter: "9s"}}
 	w.Plan(h.Resource(brokerConfig), mistyped).Diagnostics.One(t).Expect(t, "the cluster default", `"9s"`)
 	if n := h.Requests.Count(kmsg.IncrementalAlterConfigs.Int16()); n != 1 {

@@ -5,6 +5,7 @@ package throttle
 import (
 	"context"
 	"maps"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -113,4 +114,29 @@ func TestNextMoveDoesNotRelyOnARemovedRate(t *testing.T) {
 		}
 		release()
 	})
+}
+
+// otherTool is a cluster in which another tool moves a partition, or whose reassignments cannot be read.
+type otherTool struct {
+	*lateRemovals
+	err error
+}
+
+func (k otherTool) AllReassignments(context.Context) (map[string]map[int32]kafkaapi.Reassignment, error) {
+	return map[string]map[int32]kafkaapi.Reassignment{"other": {0: {Replicas: []int32{2, 1}, Adding: []int32{2}}}}, k.err
+}
+
+func TestRatesThatStayHaveACommandForEachBroker(t *testing.T) {
+	for _, err := range []error{nil, kafkaapi.ErrNotAuthorized} {
+		synctest.Test(t, func(t *testing.T) {
+			shown := map[configOf]string{{kafkaapi.Topic("other"), listKeys[leader]}: "*"}
+			throttler := New(otherTool{&lateRemovals{stored: map[configOf]string{}, shown: shown}, err}, 1000)
+			throttler.Set(t.Context(), []Move{{Topic: "orders", From: []int32{1}, To: []int32{2}}})
+
+			said := strings.Join(throttler.Release(t.Context(), nil), "\n")
+			if !strings.Contains(said, "--entity-name 1 ") || !strings.Contains(said, "--entity-name 2 ") {
+				t.Errorf("With the error %v: %s", err, said)
+			}
+		})
+	}
 }

@@ -31,14 +31,15 @@ func (t *Throttler) Release(ctx context.Context, needed []Move, waiting ...Move)
 	if len(brokers) > 0 {
 		var err error
 		if warnings, err = t.releaseRates(ctx, brokers, needed, waiting); err != nil {
+			left := Rates{}
 			for _, id := range brokers {
-				t.brokers[id].stuck = true
+				t.brokers[id].stuck, left[id] = true, t.brokers[id].owned
 			}
 			// The entries stay with the rates: the next plan shows them, and apply tries to remove
 			// both again.
 			return t.warnOnce([]string{fmt.Sprintf("The replication throttle of brokers %s was not removed, because it is unknown whether reassignments of other tools need it: %v. "+
-				"The next plan shows it as reassignment_pending, and apply tries again. To remove the rates yourself: %s",
-				display.IDs(brokers), err, removeRates(brokers[0], keysWith(t.brokers[brokers[0]].owned)))})
+				"The next plan shows it as reassignment_pending, and apply tries again. To remove the rates of each broker yourself when no reassignment needs them:\n\n  %s",
+				display.IDs(brokers), err, strings.Join(left.RemoveCommands(), "\n  "))})
 		}
 	}
 	if len(topics) > 0 {
@@ -113,7 +114,7 @@ func (t *Throttler) releaseEntries(ctx context.Context, names []string) (warning
 		case !on.idle: // the command would end the throttle of the other partitions
 			tflog.Warn(ctx, "ended reassignments are still throttled", map[string]any{"topic": name, "error": err.Error()})
 		default:
-			warnings = append(warnings, fmt.Sprintf("The throttled replicas of topic %q could not be removed: %v. The next plan shows them as reassignment_pending, and apply tries again. To remove them yourself: %s",
+			warnings = append(warnings, fmt.Sprintf("The throttled replicas of topic %q could not be removed: %v. The next plan shows them as reassignment_pending, and apply tries again. To remove them yourself when no reassignment needs them:\n\n  %s",
 				name, err, removeConfigs("topics", name, listKeys[:])))
 		}
 	}
@@ -157,17 +158,18 @@ func (t *Throttler) releaseRates(ctx context.Context, ids []int32, needed, waiti
 		return nil, err
 	}
 	var stay []int32
+	var commands []string
 	for _, id := range ids {
 		isAwaited := func(m Move) bool { return slices.Contains(entriesOf(m).brokers(), id) }
 		if others[id] != "" && !slices.ContainsFunc(waiting, isAwaited) {
-			stay = append(stay, id)
+			stay, commands = append(stay, id), append(commands, removeRates(id, rateKeys[:]))
 			delete(t.brokers, id)
 		}
 	}
 	if len(stay) > 0 {
 		warnings = append(warnings, fmt.Sprintf("The replication throttle rates of brokers %s stay, because reassignments of other tools need them, for example of topic %q. "+
-			"Another apply with the same throttle_bytes_per_second removes them when its reassignments have ended. If they are still there then, remove them yourself: %s",
-			display.IDs(stay), others[stay[0]], removeRates(stay[0], rateKeys[:])))
+			"Another apply with the same throttle_bytes_per_second removes them when its reassignments have ended. If they are still there then, remove them from each broker yourself:\n\n  %s",
+			display.IDs(stay), others[stay[0]], strings.Join(commands, "\n  ")))
 	}
 	ids = placement.Added(keysOf(others), ids)
 	removed, texts := make([][sides]int64, len(ids)), make([][]string, len(ids))
@@ -206,7 +208,7 @@ func releaseRatesOf(ctx context.Context, kafka Kafka, id int32, b *broker) (remo
 		switch value := b.owned[side]; {
 		case value == 0 || !r.set:
 		case r.value >= 0 && r.value != value:
-			warnings = append(warnings, fmt.Sprintf("The %s of broker %d is %s, but this apply had set %s. It stays, because another tool or apply has changed it. To remove it when no reassignment needs it: %s",
+			warnings = append(warnings, fmt.Sprintf("The %s of broker %d is %s, but this apply had set %s. It stays, because another tool or apply has changed it. To remove it when no reassignment needs it:\n\n  %s",
 				rateKeys[side], id, Speed(r.value), Speed(value), removeRates(id, rateKeys[side:side+1])))
 		default:
 			a.Delete = append(a.Delete, rateKeys[side])
@@ -220,7 +222,7 @@ func releaseRatesOf(ctx context.Context, kafka Kafka, id int32, b *broker) (remo
 	if err != nil {
 		b.stuck, b.unresponsive = true, time.Now()
 		return [sides]int64{}, []string{fmt.Sprintf("The replication throttle rates of broker %d could not be removed: %v. Without throttled replicas they have no effect. "+
-			"The next apply that moves replicas of this broker removes them. To remove them yourself: %s", id, err, removeRates(id, keysWith(b.owned)))}
+			"The next apply that moves replicas of this broker removes them. To remove them yourself when no reassignment needs them:\n\n  %s", id, err, removeRates(id, keysWith(b.owned)))}
 	}
 	b.owned, b.stuck = [sides]int64{}, false
 	if len(a.Delete) > 0 && !awaitRatesRemoved(ctx, kafka, id, removed) {
@@ -286,9 +288,9 @@ func throttledBrokers(found map[string]foundLists, reassignments map[string]map[
 	return needed
 }
 
-// removeConfigs returns the command that removes configs.
+// removeConfigs returns the command that removes configs. Messages indent it, so that Terraform does not wrap it.
 func removeConfigs(entityType, name string, keys []string) string {
-	return fmt.Sprintf("kafka-configs.sh --bootstrap-server ... --alter --entity-type %s --entity-name %s --delete-config %s", entityType, name, strings.Join(keys, ","))
+	return fmt.Sprintf("kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type %s --entity-name %s --delete-config %s", entityType, name, strings.Join(keys, ","))
 }
 
 func removeRates(id int32, keys []string) string {

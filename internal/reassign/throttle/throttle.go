@@ -266,7 +266,7 @@ func (t *Throttler) TakeOver(ctx context.Context, throttled Throttled, all []Ear
 		on, err := t.topic(e.Topic), found[e.Topic].err
 		isHidden := errors.Is(err, kafkaapi.ErrNotAuthorized)
 		if err != nil && !errors.Is(err, errNoLists) && !errors.Is(err, kafkaapi.ErrUnknownTopic) && (e.Noted != nil || !isHidden) {
-			warnings = append(warnings, fmt.Sprintf("The provider cannot read whether topic %q still has throttled replicas: %v. To remove them yourself: %s",
+			warnings = append(warnings, fmt.Sprintf("The provider cannot read whether topic %q still has throttled replicas: %v. To remove them yourself when no reassignment needs them:\n\n  %s",
 				e.Topic, err, removeConfigs("topics", e.Topic, listKeys[:])))
 		}
 		if e.Declared != nil {
@@ -294,7 +294,7 @@ func (t *Throttler) takeOverRates(ctx context.Context, noted Rates, resumed map[
 	t.leaveRatesOfOthers(ctx, resumed, ids, found, moves)
 	for i, id := range ids {
 		if errs[i] != nil && noted[id] == [sides]int64{} {
-			warnings = append(warnings, fmt.Sprintf("Broker %d may still have a replication throttle rate of an earlier apply, because its configs could not be read: %v. To remove the rate yourself: %s",
+			warnings = append(warnings, fmt.Sprintf("Broker %d may still have a replication throttle rate of an earlier apply, because its configs could not be read: %v. To remove the rate yourself when no reassignment needs it:\n\n  %s",
 				id, errs[i], removeRates(id, rateKeys[:])))
 			continue
 		}
@@ -311,7 +311,7 @@ func (t *Throttler) takeOverRates(ctx context.Context, noted Rates, resumed map[
 					warnings = append(warnings, resumedText(id, side, r.value, r.wanted(t.configured)))
 				}
 			case r.set:
-				warnings = append(warnings, fmt.Sprintf("Broker %d has a %s of %s. It stays, because it may have been set outside this provider. To remove it when no reassignment needs it: %s",
+				warnings = append(warnings, fmt.Sprintf("Broker %d has a %s of %s. It stays, because it may have been set outside this provider. To remove it when no reassignment needs it:\n\n  %s",
 					id, rateKeys[side], Speed(r.value), removeRates(id, rateKeys[side:side+1])))
 			}
 		}

@@ -59,7 +59,7 @@ const keyByGrant = "If a module or a list produces equal ACLs, as for a user who
 	"replace its resources with one that is keyed by the grant:\n\n" +
 	`  for_each = { for g in distinct(local.grants) : join("|", values(g)) => g }` + "\n\n" +
 	"Each grant is an object with only the values of its ACL, such as principal, operation and topic. " +
-	"Before you apply, run terraform state rm for all former resources that are in the state, or the apply can delete their ACLs. " +
+	"Before you apply, run terraform state rm ADDRESS for each former resource that is in the state, or the apply can delete their ACLs. " +
 	"The plan then only adds resources, and Kafka keeps the ACLs that exist."
 
 // fields are the attributes that identify an ACL.
@@ -284,7 +284,8 @@ const otherName = "Such a name needs KRaft. Use another name until the cluster h
 func remedy(_ model, err error) (at path.Path, remedy string) {
 	if errors.Is(err, shared.ErrMissing) {
 		remedy = "All seven parts of the import id must be equal to those of the ACL, in the spelling of this provider, such as Read and not READ. " +
-			"List the ACLs with kafka-acls.sh --list and correct the id. To create the ACL, remove the import."
+			"To create the ACL, remove the import. Otherwise correct the id. This command lists the ACLs:\n\n" +
+			"  kafka-acls.sh --list --bootstrap-server HOST:PORT"
 	}
 	if _, isLater := errors.AsType[kafkaapi.LaterACLError](err); isLater {
 		remedy = "Upgrade Kafka, or remove this ACL from the configuration."

@@ -110,7 +110,7 @@ func (p *operation) findProblems(c comparison) {
 	if others := c.movedByOthers(c.wanted, c.state); len(others) > 0 {
 		p.reject(checkForeign, placement.WholeTopic, "Another reassignment is in progress",
 			p.movers()+" is moving these partitions to other brokers than planned:\n\n  partition "+strings.Join(c.reassignmentTexts(others), "\n  partition ")+
-				"\n\nWait until it has finished, or cancel it with kafka-reassign-partitions.sh --cancel, and plan again.")
+				"\n\nWait until it has finished, and plan again. To cancel it, see the page of the action kafka_cancel_reassignment.")
 	}
 	p.rejectOfflineBrokers(c)
 	p.rejectUnhealthyReplicas(c)

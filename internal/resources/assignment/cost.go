@@ -165,7 +165,8 @@ func (p *operation) duration(ctx context.Context, c comparison) string {
 func throttleText(preview reassign.Preview, configured int64, limits map[int32]throttle.Limits) string {
 	rate := fmt.Sprintf("%s per second (%s MB/s) for each broker", display.Bytes(configured), strconv.FormatFloat(float64(configured)/1e6, 'f', -1, 64))
 	lines := []string{"The throttle is " + rate + "."}
-	if duration := preview.Duration(configured, limits); duration > 0 {
+	otherRate := preview.OtherRateText(configured, limits)
+	if duration := preview.Duration(configured, limits); duration > 0 && otherRate == "" {
 		lines[0] = fmt.Sprintf("With the throttle of %s, this takes at least %s.", rate, duration)
 	}
 
@@ -175,5 +176,5 @@ func throttleText(preview reassign.Preview, configured int64, limits map[int32]t
 				id, throttle.Speed(limit.In), throttle.Speed(limit.Out)))
 		}
 	}
-	return strings.Join(lines, "\n")
+	return strings.TrimSpace(strings.Join(append(lines, otherRate), "\n"))
 }

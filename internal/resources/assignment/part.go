@@ -250,7 +250,7 @@ func abandonedRates(topic string, private Private) diag.Diagnostics {
 	}
 	return throttleWarnings(topic, []string{
 		"The topic was deleted outside Terraform before an apply removed the throttle of its last reassignment. " +
-			"The rates stay on the brokers and limit later reassignments. When no reassignment needs them, run:\n\n" +
-			strings.Join(commands, "\n"),
+			"The rates stay on the brokers and limit later reassignments. When no reassignment needs them, run:\n\n  " +
+			strings.Join(commands, "\n  "),
 	})
 }

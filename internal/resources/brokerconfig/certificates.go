@@ -223,7 +223,7 @@ func (r reloadResult) isRotated() bool {
 func (r reloadResult) judge(planned configs.Planned) diag.Diagnostics {
 	const again = "change reload_trigger, and apply again."
 	var facts []string
-	remedy := "Check the certificate with openssl s_client from a host that reaches the listener."
+	remedy := "Check the certificate from a host that reaches the listener:\n\n  openssl s_client -connect HOST:PORT"
 
 	switch {
 	case r.isRotated():

@@ -62,7 +62,7 @@ func warnStale(entity kafkaapi.Entity, broker kafkaapi.EntityConfigs, hidden []s
 	slices.Sort(lines)
 
 	remedy := `If a broker rejects one dynamic config, it applies none of them. Search its log for "could not be applied", ` +
-		"which has the reason. Then correct that config and apply, or delete it with kafka-configs.sh."
+		"which has the reason. Then correct or remove that config, and apply."
 	if rejected := rejectedCounts(broker); len(rejected) > 0 {
 		remedy = "A thread count can be halved or doubled at most at a time, also when the broker starts. " +
 			"A broker that rejects one dynamic config applies none of them. " + wayOut(rejected)

@@ -5,12 +5,14 @@ package brokerconfig
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
@@ -47,15 +49,21 @@ func (s step) isTooLarge() bool { return s.to < s.from/2 || s.to > 2*s.from }
 // allowed returns the counts that Kafka accepts in place of to: "4 to 16".
 func (s step) allowed() string { return fmt.Sprintf("%d to %d", max(1, s.from/2), 2*s.from) }
 
-// Hint names the thread counts that the broker would accept instead of a rejected one.
+// Hint names the thread counts that the broker would accept instead of a rejected one, or the config in milliseconds
+// for a time in another unit.
 func (r rules) Hint(ctx context.Context, entity kafkaapi.Entity, key string) string {
-	if !isThreadCount(key) {
+	_, millis := configset.TimeUnit(key)
+	if millis == 0 && !isThreadCount(key) {
 		return ""
 	}
 	brokers, err := r.describe(ctx, entity)
 	if err != nil {
 		return ""
 	}
+	if millis > 0 {
+		return diagnostics.UseMilliseconds(key, slices.Collect(maps.Keys(brokers.types())))
+	}
+
 	for _, broker := range brokers {
 		c, ok := kafkaapi.FindConfig(broker.Configs, key)
 		if !ok || entity != broker.Entity && broker.Entity.Own(c) {

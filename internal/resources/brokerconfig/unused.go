@@ -131,8 +131,9 @@ func (k plannedKey) wrongListener(written, name string) string {
 	case written != strings.ToLower(written):
 		return fmt.Sprintf("Kafka reads the name of a listener only in lower case. Use %s%s.", configset.ListenerPrefix(listener), name)
 	case !isOwn && isListenerLimit(name) && k.planned.Entity != kafkaapi.ClusterDefault():
-		return fmt.Sprintf("Only the controllers have the listener %s. Set the config with cluster_default = true, "+
-			"or for one controller with kafka-configs.sh --bootstrap-controller.", listener)
+		return fmt.Sprintf("Only the controllers have the listener %s. Set the config with cluster_default = true, or for one controller:\n\n"+
+			"  kafka-configs.sh --bootstrap-controller HOST:PORT --alter --entity-type brokers --entity-name ID --add-config %s=VALUE",
+			listener, k.key)
 	default:
 		return ""
 	}

@@ -27,8 +27,8 @@ const (
 
 // holdTexts follow the name of a partition.
 var holdTexts = map[hold]string{
-	heldByMove: "keeps the target of its reassignment. Apply again when that has ended, " +
-		"or cancel it with kafka-reassign-partitions.sh --cancel.",
+	heldByMove: "keeps the target of its reassignment. Apply again when that has ended. " +
+		"To cancel it, see the page of the action kafka_cancel_reassignment.",
 	heldByPermission: `is hidden from the principal of this provider. Grant DESCRIBE on Topic "*".`,
 	heldByHealth:     "cannot move safely while it has an unhealthy replica (unhealthy_replica)",
 	heldByNoSource:   "has no healthy replica to copy from (unhealthy_replica)",

@@ -169,9 +169,10 @@ func (all outcomes) rateAdvice() string {
 	if !starves || rates == nil {
 		return ""
 	}
-	return fmt.Sprintf("\n\nThe balance has no state yet, and recognizes its running copies only by their rate. So also set "+
-		"leader.replication.throttled.rate and follower.replication.throttled.rate of brokers %s to the new throttle_bytes_per_second, "+
-		"with kafka-configs.sh.", display.IDs(slices.Sorted(maps.Keys(rates))))
+	return fmt.Sprintf("\n\nThe balance has no state yet, and recognizes its running copies only by their rate. So also run this "+
+		"for each of brokers %s, with the new throttle_bytes_per_second as RATE:\n\n"+
+		"  kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type brokers --entity-name ID "+
+		"--add-config leader.replication.throttled.rate=RATE,follower.replication.throttled.rate=RATE", display.IDs(slices.Sorted(maps.Keys(rates))))
 }
 
 // progress counts the partitions of each stage.

@@ -246,6 +246,6 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 
 	if commands := noted.Throttle.RemoveCommands(); len(commands) > 0 {
 		resp.Diagnostics.AddWarning(throttleSummary, "An earlier apply did not remove its throttle, and a destroy changes "+
-			"nothing in Kafka. When no reassignment needs the rates, run:\n\n"+strings.Join(commands, "\n"))
+			"nothing in Kafka. When no reassignment needs the rates, run:\n\n  "+strings.Join(commands, "\n  "))
 	}
 }

@@ -168,10 +168,15 @@ func (w *work) durationText(c conditions) string {
 
 	text := fmt.Sprintf("With the throttle of %s/s, this takes at least %s.",
 		display.Bytes(c.throttle), w.preview.Duration(c.throttle, c.limits))
+	otherRate := w.preview.OtherRateText(c.throttle, c.limits)
+	if otherRate != "" {
+		text = fmt.Sprintf("The throttle is %s/s.", display.Bytes(c.throttle))
+	}
+
 	if others := slices.DeleteFunc(w.preview.Brokers(), func(id int32) bool { return !c.limits[id].Others }); len(others) > 0 {
 		text += fmt.Sprintf(" On %s, a rate that was set outside Terraform applies instead.", brokerList(others))
 	}
-	return text
+	return strings.TrimSpace(text + " " + otherRate)
 }
 
 // table returns a line for each broker. The lines begin with a space, so Terraform does not wrap them.

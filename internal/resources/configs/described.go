@@ -149,7 +149,8 @@ func definitionsOf(described []kafkaapi.Config) configset.Definitions {
 // reportProblem reports a problem on the path of its key. It is an error only if Kafka certainly rejects the config.
 func (o *operation) reportProblem(ctx context.Context, problem configset.Problem) {
 	at, reason := o.Config.pathOf(problem.Key), display.Sentence(configset.Scrub(problem.Reason, o.Config.secrets()))
-	if o.Entity.Type != kafkaapi.EntityBroker { // the hints of brokers are about values of the right type
+	// The other hints of brokers are about values of the right type.
+	if _, millis := configset.TimeUnit(problem.Key); millis > 0 || o.Entity.Type != kafkaapi.EntityBroker {
 		reason += " " + o.Rules.Hint(ctx, o.Entity, problem.Key)
 	}
 	reason = strings.TrimSpace(reason)

@@ -115,7 +115,7 @@ func (o *operation) fail(ctx context.Context, err error) {
 	case isMissing(err):
 		detail = missing(o.Entity)
 	case !o.planning && o.doing == destroying && !errors.Is(err, context.Canceled):
-		detail += " To forget the resource without resetting anything, use a removed block with destroy = false or terraform state rm, or set on_destroy = \"keep\"."
+		detail += " To forget the resource without resetting anything, use a removed block with destroy = false or terraform state rm ADDRESS, or set on_destroy = \"keep\"."
 	}
 	o.diags.AddError(summary, detail)
 }

@@ -129,7 +129,7 @@ resource "kafka_topic" "test" {
 }
 
 // No apply stores that a configuration has accepted partitions from outside Terraform. The error about a lower number
-// names the command that deletes the topic.
+// points to the guide, which has the command that deletes the topic.
 func TestAccTopic_fewerPartitionsAfterGrowth(t *testing.T) {
 	b, w := newBench(t), cli.New(t)
 	w.Write("main.tf", cli.ProviderBlock(b.Cluster.BootstrapServers())+`
@@ -144,7 +144,7 @@ resource "kafka_topic" "test" {
 	b.addPartitions(t, 4)
 	w.Run("plan", "-detailed-exitcode", "-var=partitions=4").Exits(cli.NoChanges)
 	w.Run("apply", "-auto-approve", "-var=partitions=4").Succeeds()
-	w.Run("apply", "-auto-approve", "-var=partitions=3").Exits(1).Says("terraform destroy -refresh=false -target=ADDRESS")
+	w.Run("apply", "-auto-approve", "-var=partitions=3").Exits(1).Says("has more partitions than declared", `the guide "Troubleshooting"`)
 	w.Run("destroy", "-auto-approve", "-var=partitions=3", "-refresh=false", "-target=kafka_topic.test").Succeeds()
 	w.Run("apply", "-auto-approve", "-var=partitions=3").Succeeds()
 	b.expectSize(t, 3, 1)

@@ -45,7 +45,7 @@ func (r *Resource) mayDelete(f former) bool { return !f.Protected || r.isDeletab
 
 // keepResource is the way to keep the topic of a resource that would be destroyed.
 const keepResource = "If you renamed the resource, add a moved block. To keep the topic and forget the resource, " +
-	"use a removed block with destroy = false, or terraform state rm."
+	"use a removed block with destroy = false, or terraform state rm ADDRESS."
 
 // protect returns an error if the topic is protected from deletion.
 func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diagnostics {
@@ -90,7 +90,7 @@ func (r *Resource) planFewerPartitions(ctx context.Context, f former, now, wante
 	if grewFrom > 0 && wanted >= grewFrom {
 		return diag.Diagnostics{diag.NewAttributeErrorDiagnostic(at, fmt.Sprintf("Topic %q has more partitions than declared", f.Name),
 			fmt.Sprintf("The topic has %d partitions and the configuration declares %d. Partitions were added outside Terraform, and Kafka cannot remove them. Set partitions = %d. "+
-				"To delete the topic and all its records, run terraform destroy -refresh=false -target=ADDRESS with the address of the resource. The next apply creates it with %d partitions.",
+				`To delete the topic with all its records and create it with %d partitions, see the guide "Troubleshooting".`,
 				now, wanted, now, wanted))}
 	}
 	return r.planReplacement(ctx, f, at, fmt.Sprintf("Kafka cannot remove partitions, so a change from %d to %d replaces the topic", now, wanted), fmt.Sprintf("To keep the topic, set partitions = %d.", now))

@@ -17,7 +17,7 @@ const ifDeclaredTwice = "If the topic is declared twice, remove the resource tha
 
 // twiceOrTainted is the reason of a deletion that follows only from a create of a topic in state.
 const twiceOrTainted = ifDeclaredTwice +
-	" If the resource is tainted, this plan replaces it, unless you run terraform untaint with its address."
+	" If the resource is tainted, this plan replaces it, unless you run terraform untaint ADDRESS."
 
 // tainted returns the topic of a tainted resource that the create of this name may replace.
 func (r *Resource) tainted(name string) (f former, ok bool) {

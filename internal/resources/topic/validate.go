@@ -219,9 +219,9 @@ func (r *Resource) existsText(name string) string {
 	}
 	if r.run.Managed(claimOf(name)).IsInState() {
 		return "It is in the state already. " + ifDeclaredTwice +
-			" If the resource is tainted and protected from deletion, run terraform untaint with its address to keep the topic, " +
+			" If the resource is tainted and protected from deletion, run terraform untaint ADDRESS to keep the topic, " +
 			"or add the name to deletable_topics in the provider block to delete it. " +
-			"If a replacement with create_before_destroy failed, remove that setting, run terraform state rm with the address, and import the topic. " +
+			"If a replacement with create_before_destroy failed, remove that setting, run terraform state rm ADDRESS, and import the topic. " +
 			"If you renamed the resource, " + addMovedBlock
 	}
 	text := fmt.Sprintf("To manage it, add this block with the name of the resource, and plan again:\n\n"+
@@ -229,7 +229,7 @@ func (r *Resource) existsText(name string) string {
 		name, addMovedBlock, ifDeclaredTwice)
 	if r.run.Command.IsApplying() {
 		text += "\n\nIf this apply replaces the topic, remove create_before_destroy from its resource and from those that refer to it, because Kafka cannot have " +
-			"two topics with the same name. Then run terraform state rm with the address, import the topic, and replace it again."
+			"two topics with the same name. Then run terraform state rm ADDRESS, import the topic, and replace it again."
 	}
 	return text
 }
