@@ -85,13 +85,15 @@ func (c *cluster) shareRates() {
 	}
 }
 
+const liftedRate = 100 * mib
+
 // liftRates raises the rates that another tool has set for a move. They stay on the brokers, and would otherwise make
 // every later copy take hours.
 func (c *cluster) liftRates(m *move) {
 	for _, b := range c.brokers {
 		for _, key := range []string{leaderRate, followerRate} {
 			if m.rate > 0 && c.rateOf(quota{b.id, key}) == m.rate {
-				c.alter(kafkaapi.Alteration{Entity: kafkaapi.BrokerEntity(b.id), Set: map[string]string{key: fmt.Sprint(100 * mib)}})
+				c.alter(kafkaapi.Alteration{Entity: kafkaapi.BrokerEntity(b.id), Set: map[string]string{key: fmt.Sprint(liftedRate)}})
 			}
 		}
 	}

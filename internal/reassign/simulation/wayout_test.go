@@ -82,6 +82,7 @@ var (
 	adviceToFree      = regexp.MustCompile(`(?i)free disk space`)
 	adviceToListFewer = regexp.MustCompile(`(?i)list fewer brokers`)
 	adviceToWait      = regexp.MustCompile(`see the timeouts block`)
+	adviceToRaise     = regexp.MustCompile(`To copy faster, raise`)
 )
 
 // waysOut returns the actions that a text advises, and that change something.
@@ -104,7 +105,20 @@ func (o *operator) waysOut(text string) (ways []func()) {
 	if adviceToWait.MatchString(text) && slices.ContainsFunc(o.partitions, o.isSlowlyEmptiedByOthers) {
 		ways = append(ways, o.outwaitSlowMoves)
 	}
+	if adviceToWait.MatchString(text) && adviceToRaise.MatchString(text) {
+		ways = append(ways, o.raiseRates)
+	}
 	return ways
+}
+
+// raiseRates raises the rates of another tool, which also slow the copies of the balance.
+func (o *operator) raiseRates() {
+	for _, p := range o.partitions {
+		if p.move != nil && p.move.rate > 0 {
+			o.liftRates(p.move)
+			p.move.rate = liftedRate
+		}
+	}
 }
 
 // outwaitSlowMoves stands for a longer timeout: the copies of another tool end, which can take days.
