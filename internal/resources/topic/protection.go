@@ -90,8 +90,8 @@ func (r *Resource) planFewerPartitions(ctx context.Context, f former, now, wante
 	if grewFrom > 0 && wanted >= grewFrom {
 		return diag.Diagnostics{diag.NewAttributeErrorDiagnostic(at, fmt.Sprintf("Topic %q has more partitions than declared", f.Name),
 			fmt.Sprintf("The topic has %d partitions and the configuration declares %d. Partitions were added outside Terraform, and Kafka cannot remove them. Set partitions = %d. "+
-				`To delete the topic with all its records and create it with %d partitions, see the guide "Troubleshooting".`,
-				now, wanted, now, wanted))}
+				`To delete the topic with all its records and create it again, see the guide "Troubleshooting".`,
+				now, wanted, now))}
 	}
 	return r.planReplacement(ctx, f, at, fmt.Sprintf("Kafka cannot remove partitions, so a change from %d to %d replaces the topic", now, wanted), fmt.Sprintf("To keep the topic, set partitions = %d.", now))
 }
