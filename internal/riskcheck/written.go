@@ -91,18 +91,23 @@ func (a *ApplyFacts) BeginWrite(ctx context.Context, c Configs, replaced map[str
 // EndWrite records that brokers show the write of a topic or a broker. A write that gets neither this call nor
 // DropWrite stays in progress, because Kafka may still make it.
 func (a *ApplyFacts) EndWrite(entity kafkaapi.Entity) {
-	if entity.Type == kafkaapi.EntityBroker {
-		a.Expire() // they have the values that topics inherit
-	}
-	a.writes.change(entity, func(writes []risk.Written) []risk.Written { return ended(writes, entity) })
+	a.settle(entity, func(writes []risk.Written) []risk.Written { return ended(writes, entity) })
 }
 
 // DropWrite forgets the write of a topic or a broker that Kafka has rejected.
 func (a *ApplyFacts) DropWrite(entity kafkaapi.Entity) {
 	at := Configs{Entity: entity}.edit()
-	a.writes.change(entity, func(writes []risk.Written) []risk.Written {
+	a.settle(entity, func(writes []risk.Written) []risk.Written {
 		return slices.DeleteFunc(writes, func(w risk.Written) bool { return !w.HasEnded && w.IsAt(at) })
 	})
+}
+
+// settle records the outcome of a write. Checks that see the outcome read the brokers again.
+func (a *ApplyFacts) settle(entity kafkaapi.Entity, outcome func([]risk.Written) []risk.Written) {
+	if entity.Type == kafkaapi.EntityBroker {
+		a.Expire() // they have the values that topics inherit
+	}
+	a.writes.change(entity, outcome)
 }
 
 // ended marks the writes of an entity as ended.
