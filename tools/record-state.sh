@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MPL-2.0
 #
 # Records the state files that a released provider writes for RELEASE/main.tf. Never edit these files.
-# Use Terraform 1.12 or later, which stores identities.
+# Use Terraform 1.12 or later, which stores identities. testbed must be in PATH.
 #
 #   testbed run -- tools/record-state.sh resources|balance RELEASE DIRECTORY_OF_ITS_BINARY
 set -euo pipefail
@@ -10,6 +10,8 @@ set -euo pipefail
 # For internal/provider/testdata/released: settled.json after the first apply, and pending.json after an
 # apply that has started throttled reassignments.
 record_resources() {
+  (mkdir notes && cd notes && record_notes)
+
   configure 1000000
   tool kafka-topics.sh --create --topic events --replica-assignment 1
   terraform apply -auto-approve
@@ -19,14 +21,54 @@ record_resources() {
   cp terraform.tfstate "$release/pending.json"
 }
 
+# notes.json is the state after a failed replacement of a topic, and after another tool has written a password.
+# replacement.json is the private state in the saved plan of that replacement. No state file gets all of it.
+record_notes() {
+  configure 1000000
+  cat > main.tf << 'END'
+resource "kafka_topic_config" "replaced" {
+  topic  = "replaced"
+  config = { "retention.ms" = "-1" }
+}
+resource "kafka_topic" "replaced" {
+  name                = "replaced"
+  deletion_protection = false
+  depends_on          = [kafka_topic_config.replaced]
+}
+import {
+  to = kafka_topic.replaced
+  id = "replaced"
+}
+resource "kafka_user_scram_credential" "bob" {
+  username         = "bob"
+  scram_mechanism  = "SCRAM-SHA-256"
+  scram_iterations = 4096
+  password         = "canary-password"
+}
+END
+  tool kafka-topics.sh --create --topic replaced --replica-assignment 1
+  terraform apply -auto-approve
+  terraform plan -replace=kafka_topic.replaced -out=plan
+  unzip -p plan tfplan | LC_ALL=C grep -aoE '\{[^{}]*"former":[^{}]*\}' > "$release/replacement.json"
+
+  # The replacement fails, because the topic has another ID than in the plan.
+  tool kafka-topics.sh --delete --topic replaced
+  tool kafka-topics.sh --create --topic replaced --replica-assignment 1 --config retention.ms=-1
+  if terraform apply plan; then exit 1; fi
+
+  tool kafka-configs.sh --alter --user bob --add-config 'SCRAM-SHA-256=[iterations=8192,password=canary-other]'
+  terraform apply -auto-approve -refresh-only
+  cp terraform.tfstate "$release/notes.json"
+}
+
 # For internal/resources/clusterbalance/testdata: settled.json after the first apply and a refresh, and
 # interrupted.json after Ctrl-C in an apply that empties broker 3 with a throttle.
 record_balance() {
+  (mkdir limited && cd limited && record_limited)
+
   configure 70000
   tool kafka-topics.sh --create --topic events --replica-assignment 1,2,3
-  java -cp "${KAFKA_CLASSPATH:-$(testbed jars)}" org.apache.kafka.tools.ProducerPerformance \
-    --bootstrap-server "$TESTBED_BOOTSTRAP_SERVERS" --topic events --num-records 600 --record-size 100000 --throughput -1 \
-    --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner enable.idempotence=false
+  produce events 600
 
   terraform apply -auto-approve
   terraform apply -auto-approve -refresh-only
@@ -36,6 +78,25 @@ record_balance() {
   until tool kafka-reassign-partitions.sh --list | grep events; do kill -0 $!; done
   kill -INT $!
   wait $! || cp terraform.tfstate "$release/interrupted.json"
+}
+
+# limited.json is the state right after an apply that max_bytes has ended, with one of four copies left.
+record_limited() {
+  configure 1000000
+  echo 'resource "kafka_cluster_balance" "this" { max_bytes = 350000 }' > main.tf
+  tool kafka-topics.sh --create --topic skewed --replica-assignment 1,1,1,1,1,1
+  produce skewed 6
+
+  terraform apply -auto-approve
+  cp terraform.tfstate "$release/limited.json"
+  tool kafka-topics.sh --delete --topic skewed
+}
+
+# Spreads $2 records of 100 kB evenly over the topic $1.
+produce() {
+  java -cp "${KAFKA_CLASSPATH:-$(testbed jars)}" org.apache.kafka.tools.ProducerPerformance \
+    --bootstrap-server "$TESTBED_BOOTSTRAP_SERVERS" --topic "$1" --num-records "$2" --record-size 100000 --throughput -1 \
+    --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner enable.idempotence=false
 }
 
 # Writes the configuration, with a throttle of $1 bytes per second.
@@ -53,7 +114,7 @@ provider "kafka" {
 }
 END
   echo "provider_installation { dev_overrides { \"kafka-layout/kafka\" = \"$binary\" } }" > cli.tfrc
-  export TF_CLI_CONFIG_FILE=$work/cli.tfrc
+  export TF_CLI_CONFIG_FILE=$PWD/cli.tfrc
 }
 
 tool() { testbed tool "$1" --bootstrap-server "$TESTBED_BOOTSTRAP_SERVERS" "${@:2}"; }

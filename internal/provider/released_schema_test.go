@@ -26,7 +26,7 @@ func TestReleasedSchemaStays(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, release := range []string{"76c035a", "c3d8f94", lastRelease} {
+	for _, release := range releasesWith(t, "schema.json") {
 		for _, change := range breakingChanges(releasedSchema(t, release), parseSchema(t, current.Bytes())) {
 			t.Errorf("Since %s: %s", release, change)
 		}

@@ -42,11 +42,8 @@ func TestAccReleasedState(t *testing.T) {
 	// With another rate than the recorded one, only private state shows that the provider set the throttle.
 	w.Write("provider.tf", cli.ProviderBlock(h.Requests.BootstrapServers(), "reassignment = { throttle_bytes_per_second = 2000000 }"))
 
-	moving := map[string][]string{
-		"8fab436": {"events"}, "76c035a": {"events", "orders"}, "c3d8f94": {"events", "orders"}, "0267cbb6": {"events", "orders"},
-		"8f2dee5c": {"events", "orders"},
-	}
-	for release, topics := range moving {
+	for _, release := range releasesWith(t, "settled.json") {
+		topics := pendingTopics(t, release)
 		t.Log("The state of", release)
 		w.Write("main.tf", releasedFile(t, release, "main.tf"))
 		for _, topic := range topics {
@@ -71,6 +68,36 @@ func TestAccReleasedState(t *testing.T) {
 			awaitPartition(t, h, topic, 2, []int32{2, 1})
 		}
 	}
+}
+
+// releasesWith returns the releases whose folder has this file.
+func releasesWith(t *testing.T, name string) []string {
+	t.Helper()
+	return acctest.Releases(t, filepath.Join("testdata", "released"), name)
+}
+
+// pendingTopics returns the topics whose reassignment is in progress in pending.json.
+func pendingTopics(t *testing.T, release string) (topics []string) {
+	t.Helper()
+	var state struct {
+		Resources []struct {
+			Name      string // of the resource and of its topic
+			Instances []struct{ Attributes map[string]any }
+		}
+	}
+	if err := json.Unmarshal([]byte(releasedFile(t, release, "pending.json")), &state); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, resource := range state.Resources {
+		if pending, _ := resource.Instances[0].Attributes["reassignment_pending"].(bool); pending {
+			topics = append(topics, resource.Name)
+		}
+	}
+	if len(topics) == 0 {
+		t.Fatalf("pending.json of %s has no reassignment in progress", release)
+	}
+	return topics
 }
 
 func releasedFile(t *testing.T, release, name string) string {

@@ -4,12 +4,16 @@ package clusterbalance_test
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // openReleasedState uses the state files that tools/record-state.sh has recorded. The plan of the settled one is empty.
@@ -35,6 +39,31 @@ func openReleasedState(h harness, w *cli.Workspace, release string) {
 	h.expectSpread(counts{1: 2, 2: 1}, nil)
 	h.expectNoThrottle(topic)
 	w.Run("plan", "-detailed-exitcode", "-var=empty=[3]").Exits(cli.NoChanges)
+}
+
+// The apply of limited.json has left one copy. Without a refresh, that bounds the next apply, although
+// max_bytes allows three copies.
+func TestReleasedStateBoundsTheNextApply(t *testing.T) {
+	t.Parallel()
+	for _, release := range acctest.Releases(t, "testdata", "limited.json") {
+		t.Run(release, func(t *testing.T) {
+			h := newHarness(t, testbed.Shared(t))
+			h.topic("skewed", 6, 1)
+			r := h.Open(typeName, h.releasedFile(release, "limited.json"))
+
+			// A demotion needs an apply, and keeps the bound.
+			p := h.Walk().Plan(r, values{"max_bytes": 350_000, "demoted": []any{3}})
+			p.Diagnostics.Expect(t, "the last one sets the limit: the apply copies at most 122")
+			h.ApplyPlan(p).NoErrors(t)
+
+			h.WaitFor("one replica to leave broker 1", func(context.Context) error {
+				if replicas := h.spread().Replicas; replicas[1] != 5 {
+					return fmt.Errorf("the brokers have the replicas %v", replicas)
+				}
+				return nil
+			})
+		})
+	}
 }
 
 // releasedFile returns a recorded file, with the registry of this CLI.

@@ -35,7 +35,7 @@ func TestAccClusterBalance_story(t *testing.T) {
 
 	followGuides(t, w, cluster)
 	t.Run("interrupted create", func(t *testing.T) { interruptCreate(newHarness(t, cluster)) })
-	for _, release := range []string{"0267cbb6", "8f2dee5c"} {
+	for _, release := range acctest.Releases(t, "testdata", "settled.json") {
 		t.Run("state of "+release, func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t), release) })
 	}
 	t.Run("throttle of another tool", func(t *testing.T) { keepOtherThrottle(newHarness(t, cluster)) })

@@ -3,6 +3,7 @@
 package acctest
 
 import (
+	"encoding/json"
 	"slices"
 	"testing"
 
@@ -128,6 +129,40 @@ func (tf *Terraform) Upgrade(typeName string, version int, state string) *Resour
 	diagnosticsOf(tf.t, resp.Diagnostics).NoErrors(tf.t)
 	r.state = w.value(typeName, resp.UpgradedState)
 	return r
+}
+
+// Open returns the resource of this type from the text of a state file, with its private state.
+func (tf *Terraform) Open(typeName, stateFile string) *Resource {
+	tf.t.Helper()
+	var file struct {
+		Resources []struct {
+			Type      string
+			Instances []struct {
+				Version    int `json:"schema_version"`
+				Attributes json.RawMessage
+				Private    []byte
+			}
+		}
+	}
+	if err := json.Unmarshal([]byte(stateFile), &file); err != nil {
+		tf.t.Fatal(err)
+	}
+
+	for _, resource := range file.Resources {
+		if resource.Type == typeName {
+			stored := resource.Instances[0]
+			r := tf.Upgrade(typeName, stored.Version, string(stored.Attributes))
+			r.private = stored.Private
+			return r
+		}
+	}
+	tf.t.Fatalf("The state file has no %s", typeName)
+	return nil
+}
+
+// SavedDestroy returns the destroy of a saved plan with this private state, such as the first half of a replacement.
+func (r *Resource) SavedDestroy(private string) *Plan {
+	return &Plan{Action: Delete, Before: r.State(), resource: r, before: r.state, private: []byte(private)}
 }
 
 // Import imports by ID and refreshes, like core does.
