@@ -36,7 +36,7 @@ func settingsOf(ctx context.Context, b block) (run *runstate.Run, client kafkaap
 		if !strings.HasPrefix(attribute, attrReassignment) && !slices.Contains(mayBeUnknown, attribute) {
 			// Its environment variable is not read, because that may name another cluster.
 			run.Offline = fmt.Sprintf("The provider's %s is not known yet, because it comes from a resource that is still to be created, "+
-				"so the provider cannot connect to the cluster. Apply that resource first (terraform apply -target), or give %s a value that is known at plan.", attribute, attribute)
+				"so the provider cannot connect to the cluster. Apply that resource first (terraform apply -target=ADDRESS), or give %s a value that is known at plan.", attribute, attribute)
 			return run, client, diags
 		}
 	}

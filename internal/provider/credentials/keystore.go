@@ -43,7 +43,7 @@ func (s input) readPKCS12(content []byte) ([]*pem.Block, error) {
 		var asTruststore error
 		if certificates, asTruststore = pkcs12.DecodeTrustStore(content, s.passphrase); asTruststore != nil {
 			return nil, invalid(s.setting, "the PKCS #12 file is neither a keystore with one key (%w) nor a truststore of Java (%w). "+
-				"Convert it to PEM with openssl pkcs12", err, asTruststore)
+				"Convert it to PEM with openssl pkcs12 -in FILE -out NEW_FILE", err, asTruststore)
 		}
 	default:
 		der, err := x509.MarshalPKCS8PrivateKey(key)
@@ -93,13 +93,14 @@ func (s input) keyOfJKS(store keystore.KeyStore) ([]*pem.Block, error) {
 	case len(aliases) == 0:
 		return nil, invalid(s.setting, "the JKS file is a truststore without a key. Set the path of the keystore")
 	case len(aliases) > 1:
-		return nil, invalid(s.setting, "the JKS file has the keys %q. Copy one to a new file with keytool -importkeystore -srcalias", aliases)
+		return nil, invalid(s.setting, "the JKS file has the keys %q. Copy one to a new file with "+
+			"keytool -importkeystore -srcalias ALIAS -srckeystore FILE -destkeystore NEW_FILE", aliases)
 	}
 
 	entry, err := store.GetPrivateKeyEntry(aliases[0], []byte(s.passphrase))
 	if err != nil {
 		return nil, invalid(s.passphraseSetting, "it opens the JKS file, but not the key %q. "+
-			"Give the key the same passphrase with keytool -keypasswd", aliases[0])
+			"Give the key the same passphrase with keytool -keypasswd -alias ALIAS -keystore FILE", aliases[0])
 	}
 	return []*pem.Block{{Type: pkcs8Block, Bytes: entry.PrivateKey}}, nil
 }

@@ -71,9 +71,9 @@ func (s input) certificates(blocks []*pem.Block) ([]*x509.Certificate, error) {
 				all = append(all, certificate)
 			}
 		case "PKCS7":
-			reason = "it has a PKCS7 block (.p7b), which openssl pkcs7 -print_certs turns into certificates"
+			reason = "it has a PKCS7 block (.p7b), which openssl pkcs7 -print_certs -in FILE turns into certificates"
 		case "TRUSTED CERTIFICATE":
-			reason = "it has a TRUSTED CERTIFICATE block, which openssl x509 turns into a plain certificate"
+			reason = "it has a TRUSTED CERTIFICATE block, which openssl x509 -in FILE turns into a plain certificate"
 		case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST":
 			reason = "it has a CERTIFICATE REQUEST block. Use the certificate that the CA issued for this request"
 		}
@@ -102,15 +102,15 @@ var pemMistakes = []struct {
 // explainNoPEM returns why content has no PEM block.
 func explainNoPEM(content []byte) string {
 	if _, err := x509.ParseCertificate(content); err == nil {
-		return "it is a certificate in binary DER, which openssl x509 -inform der turns into PEM"
+		return "it is a certificate in binary DER, which openssl x509 -inform der -in FILE turns into PEM"
 	}
 	for _, blockType := range keyBlocks {
 		if _, err := parseKey(blockType, content); err == nil {
-			return "it is a key in binary DER, which openssl pkey -inform der turns into PEM"
+			return "it is a key in binary DER, which openssl pkey -inform der -in FILE -out NEW_FILE turns into PEM"
 		}
 	}
 	if bytes.HasPrefix(content, []byte(magicJCEKS)) {
-		return "it is a JCEKS keystore, which keytool -importkeystore -deststoretype PKCS12 converts"
+		return "it is a JCEKS keystore, which keytool -importkeystore -deststoretype PKCS12 -srckeystore FILE -destkeystore NEW_FILE converts"
 	}
 
 	for _, mistake := range pemMistakes {
