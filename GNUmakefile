@@ -34,11 +34,14 @@ export CHECKPOINT_DISABLE := 1
 # Compilers, linters and tests use less CPU time if they collect garbage less often.
 export GOGC ?= 400
 
+# Go cannot tell whether brokers have changed, so it must not reuse the results of tests.
+rerun := -count=1
+
 # $(1) are the kinds of tests that must reach their minimum. make lint has the checks of go vet.
 # Tests wait for brokers, so two cores can run the tests of four packages, or of five without the slow ones.
 gotest = $(call tool,gotestsum) --format-icons=text --format-hide-empty-pkg $(if $(short),--hide-summary=skipped) \
   --jsonfile $(BIN)/test-events.json.$$$$ --post-run-command '$(BIN)/testreport $(if $(1),$(minimum))' -- \
-  -count=1 $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 60m -p $(if $(short),5,4) -parallel $(PARALLEL)
+  $(rerun) $(or $(short),$(if $(filter 1,$(RACE)),-race)) -vet=off -ldflags=-w -timeout 60m -p $(if $(short),5,4) -parallel $(PARALLEL)
 
 # The longest packages start first, so that none of them waits alone at the end.
 longest := $(addprefix ./internal/,resources/topicassignment resources/brokerconfig resources/topicconfig resources/topic) \
@@ -172,9 +175,10 @@ vuln: have-go ## Look for known vulnerabilities that the code reaches
 
 ##@ Tests
 
-# It compiles as test-all does with RACE=0, so both share one compilation.
+# It compiles as test-all does with RACE=0, so both share one compilation. It skips the packages that have not changed.
 .PHONY: test-quick
 test-quick: short := -short
+test-quick: rerun :=
 test-quick: have-go $(EMPTY_TFRC) $(BIN)/testreport ## The tests that need no broker, Java or Terraform, without the slow ones
 	@TESTBED=none SIMULATION_RUNS=10 $(call gotest,) $(if $(RUN),-run '$(RUN)') -skip '^TestAcc' $(PKG)
 

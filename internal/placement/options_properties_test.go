@@ -10,7 +10,9 @@ import (
 	"math"
 	"math/bits"
 	"math/rand/v2"
+	"os"
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
@@ -79,6 +81,9 @@ func forSeeds(t *testing.T, n uint64, test func(t *testing.T, random *rand.Rand)
 			t.Logf("seed %d", seed)
 		}
 	}()
+	if most, err := strconv.ParseUint(os.Getenv("SIMULATION_RUNS"), 10, 64); err == nil {
+		n = min(n, most) // for make test-quick
+	}
 	for ; seed < n**seedFactor; seed++ {
 		test(t, rand.New(rand.NewPCG(seed, 0)))
 	}
