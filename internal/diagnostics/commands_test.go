@@ -20,7 +20,7 @@ func TestCommandsOfMessagesCanBePasted(t *testing.T) {
 		"can lose records":                      regexp.MustCompile(`terraform destroy -|--election-type unclean`),
 		"removes the throttles of other tools":  regexp.MustCompile(`\.sh .*--cancel`),
 		"has a comment, which zsh passes to it": regexp.MustCompile(`(?m)^ +(terraform|rm|cd) .* # `),
-		"lacks its address":                     regexp.MustCompile(`(state rm|untaint|s_client)(\.| for| from)|-target\)`),
+		"lacks its address":                     regexp.MustCompile(`(state rm|untaint|s_client)(\.| for| from| with)|-target\)`),
 		"lacks its file":                        regexp.MustCompile(`(openssl (pk|x509)|keytool -)[^F]*$`),
 		"is wrapped by Terraform":               regexp.MustCompile(`[a-z:] kafka-[a-z-]+\.sh --`),
 	}

@@ -70,7 +70,7 @@ func (m *Managed) claim(key Key, owner Owner) (diags diag.Diagnostics) {
 }
 
 func oneOwnerRemedy(key Key) string {
-	remedy := "Declare it only once. If the resource that you remove is in the state, run terraform state rm with its address, " +
+	remedy := "Declare it only once. If the resource that you remove is in the state, run terraform state rm ADDRESS, " +
 		"or add a removed block that has destroy = false."
 	if _, ok := key.(AssignmentKey); ok {
 		remedy += " To balance topics that kafka_topic manages, use kafka_cluster_balance, or apply kafka_topic_assignment in a separate state."
@@ -111,7 +111,7 @@ func (r *Run) CheckPrior(ctx context.Context, key Key, typeName string) (diags d
 func twiceInState(key Key, typeName string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("State has "+key.String()+" twice", fmt.Sprintf(
 		"Two resources of type %s have it in state, so a change of one could delete the object of the other. "+
-			"Find both with terraform show, and run terraform state rm with the address of the one that no longer declares it. "+
+			"Find both with terraform show, and run terraform state rm ADDRESS for the one that no longer declares it. "+
 			"That changes nothing in Kafka. If both declare it, first remove one from the configuration.\n\n"+
 			"If this is an import, remove the import instead. To rename a resource, use a moved block.", typeName))
 }

@@ -32,7 +32,7 @@ func TestReassignmentByAnotherToolIsNotOverwritten(t *testing.T) {
 	want := lists{{1, 2}, {2, 5}}
 	config := explicit(topic, want).With("skip_checks", []string{"rack_spread"})
 	e := b.tf.Plan(r, config).Diagnostics.One(t)
-	mentions(t, e, topic, "partition 0: adding [3], removing [2]", "--cancel", "foreign_reassignment")
+	mentions(t, e, topic, "partition 0: adding [3], removing [2]", "kafka_cancel_reassignment", "foreign_reassignment")
 	b.quiet()
 
 	p := b.tf.Plan(r, config.With("skip_checks", []string{"rack_spread", "foreign_reassignment"}))
