@@ -131,7 +131,7 @@ type clientCredentials struct {
 	renewer    *renewer[string]
 }
 
-// defaultTokenLifetime is when to renew a token whose end is not known.
+// defaultTokenLifetime is when to renew a token at the latest if the response has no expires_in.
 const defaultTokenLifetime = 5 * time.Minute
 
 // Token returns the current token, or requests a new one.
@@ -154,6 +154,9 @@ func (c *clientCredentials) request(ctx context.Context) (lease[string], error) 
 	if err != nil {
 		return lease[string]{}, c.explain(ctx, err)
 	}
+	if held := c.renewer.held.Load(); held != nil && held.value == token.AccessToken && token.Expiry.IsZero() && hasPassed(held.expires) {
+		return *held, nil // the endpoint repeats a token whose end is known
+	}
 	return tokenLease(token), nil
 }
 
@@ -161,13 +164,18 @@ func (c *clientCredentials) request(ctx context.Context) (lease[string], error) 
 func tokenLease(token *oauth2.Token) lease[string] {
 	now, end, claim := wallClock(), token.Expiry, kafkaapi.TokenExpiry(token.AccessToken)
 	// If only the claim of a new token has passed, the clock of this machine is ahead of the issuer's.
-	if !end.After(now) || claim.After(now) && claim.Before(end) {
+	if hasPassed(end) || claim.After(now) && (end.IsZero() || claim.Before(end)) {
 		end = claim
 	}
 	if end.IsZero() {
 		return lease[string]{value: token.AccessToken, renew: cmp.Or(token.Expiry, now.Add(defaultTokenLifetime)), mustRenew: true}
 	}
-	return lease[string]{value: token.AccessToken, renew: now.Add(end.Sub(now) / 5 * 4), expires: end}
+
+	used := end.Sub(now) / 5 * 4
+	if token.Expiry.IsZero() {
+		used = min(used, defaultTokenLifetime) // the claim ends sooner than it seems if this clock is behind
+	}
+	return lease[string]{value: token.AccessToken, renew: now.Add(used), expires: end}
 }
 
 // explain returns the error for a failed request. It is a *kafkaapi.Fault if the token endpoint

@@ -41,6 +41,13 @@ func (l *lease[T]) isFresh() bool { return l != nil && !hasPassed(l.renew) && !h
 // isValid reports whether the value can be used if its renewal fails.
 func (l *lease[T]) isValid() bool { return l != nil && !l.mustRenew && !hasPassed(l.expires) }
 
+// postponed returns a copy that needs no renewal during the next pause.
+func (l *lease[T]) postponed() *lease[T] {
+	kept := *l
+	kept.renew = wallClock().Add(renewalPause)
+	return &kept
+}
+
 // patience returns how long to wait for a renewal, so that there is time left to log in with this lease.
 func (l *lease[T]) patience(ctx context.Context) time.Duration {
 	wait := maxPatience
@@ -78,18 +85,31 @@ func (r *renewer[T]) get(ctx context.Context) (T, error) {
 		return r.renew(ctx)
 	}
 
-	short, cancel := context.WithTimeout(ctx, held.patience(ctx))
-	defer cancel()
-	value, err := r.renew(short)
-	switch held = r.held.Load(); {
-	case err == nil:
-		return value, nil
-	case held.isValid():
-		return held.value, nil
-	case short.Err() != nil: // the lease has ended during the wait, and the issuer may only be slow
-		return r.renew(ctx)
+	// The renewal goes on without this login, so that a slow issuer can complete it before the lease ends.
+	var value T
+	renewed := make(chan error, 1)
+	go func() {
+		detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), kafkaapi.DefaultRequestTimeout)
+		defer cancel()
+		var err error
+		value, err = r.renew(detached)
+		renewed <- err
+	}()
+
+	select {
+	case err := <-renewed:
+		if err == nil || !r.held.Load().isValid() {
+			return value, err
+		}
+	case <-time.After(held.patience(ctx)):
+		r.held.CompareAndSwap(held, held.postponed())
+	case <-ctx.Done():
 	}
-	return value, err
+
+	if held = r.held.Load(); held.isValid() {
+		return held.value, nil
+	}
+	return r.renew(ctx) // the lease has ended during the wait, and the issuer may only be slow
 }
 
 // renew returns the value of a new lease, or of the one that another login has just got.
@@ -118,11 +138,11 @@ func (r *renewer[T]) renew(ctx context.Context) (T, error) {
 	}
 
 	if held.isValid() {
-		kept := *held
-		if kept.mustRenew = errors.Is(err, kafkaapi.ErrAuthentication); !kept.mustRenew {
-			kept.renew = wallClock().Add(renewalPause)
+		kept := held.postponed()
+		if errors.Is(err, kafkaapi.ErrAuthentication) {
+			kept.renew, kept.mustRenew = held.renew, true
 		}
-		r.held.Store(&kept)
+		r.held.Store(kept)
 	}
 	return none, err
 }

@@ -167,7 +167,45 @@ func TestRenewalThatHangsLeavesTimeForEachLogin(t *testing.T) {
 			})
 		}
 		logins.Wait()
+		time.Sleep(time.Hour) // until the requests have ended
 	})
+}
+
+func TestSlowRenewalEndsBeforeTheTokenExpires(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		endpoint := &memoryEndpoint{respond: grants("first", 100)}
+		s := endpoint.source(t, nil)
+		expectToken(t, s, "first")
+
+		endpoint.respond = func(r *http.Request) (*http.Response, error) {
+			select {
+			case <-time.After(7 * time.Second):
+				return grants("second", 100)(r)
+			case <-r.Context().Done():
+				return nil, r.Context().Err()
+			}
+		}
+		time.Sleep(81 * time.Second)
+		expectToken(t, s, "first")
+		time.Sleep(3 * time.Second)
+		expectToken(t, s, "second")
+	})
+}
+
+// Without expires_in, only the claim has the end, and the clock of this machine may differ from the issuer's.
+func TestTokenWithOnlyAClaimIsRenewedWithAWrongClock(t *testing.T) {
+	for _, claim := range []time.Duration{-time.Hour, time.Hour} {
+		synctest.Test(t, func(t *testing.T) {
+			token := jwt(claim)
+			endpoint := &memoryEndpoint{respond: grants(token, 0)}
+			s := endpoint.source(t, nil)
+			expectToken(t, s, token)
+
+			endpoint.respond = grants("second", 0)
+			time.Sleep(defaultTokenLifetime)
+			expectToken(t, s, "second")
+		})
+	}
 }
 
 // Logins share one request, and a token that expires in a moment does not cut that request short.
@@ -265,10 +303,12 @@ func TestExpiredTokensAreNotSent(t *testing.T) {
 		file := tokenFile(t, token)
 		fromFile := FileTokens{File: file}
 		expectToken(t, fromFile, token)
+		repeating := (&memoryEndpoint{respond: grants(token, 0)}).source(t, nil)
+		expectToken(t, repeating, token)
 
 		time.Sleep(time.Minute)
 		expectNoToken(t, fromFile, false, "expired at 2000-01-01T00:01:00Z", "no newer one")
-		expectNoToken(t, (&memoryEndpoint{respond: grants(token, 0)}).source(t, nil), false, "expired at 2000-01-01T00:01:00Z")
+		expectNoToken(t, repeating, false, "expired at 2000-01-01T00:01:00Z")
 		expectNoToken(t, (&memoryEndpoint{respond: grants("t", 100)}).source(t, file), false, "the client assertion expired")
 
 		writeFile(t, file.path, "")
