@@ -307,22 +307,6 @@ func (b bench) moving(m throttle.Move) bool {
 	return is
 }
 
-// size returns the bytes of a partition that a broker has.
-func (b bench) size(broker int32, topic string, partition int32) int64 {
-	b.t.Helper()
-	var set kadm.TopicsSet
-	set.Add(topic, partition)
-	found, err := b.admin.DescribeBrokerLogDirs(b.t.Context(), broker, set)
-	b.must(err)
-	total := int64(0)
-	for _, dir := range found {
-		if p, ok := dir.Topics.Lookup(topic, partition); ok {
-			total += p.Size
-		}
-	}
-	return total
-}
-
 func (b bench) waitFor(what string, check func() error) {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(b.t.Context(), 2*time.Minute)
