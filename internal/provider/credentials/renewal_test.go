@@ -318,7 +318,7 @@ func TestExpiredTokensAreNotSent(t *testing.T) {
 	})
 }
 
-// awsIssuer issues credentials as STS, as the endpoint of a container, and as a credential_process.
+// awsIssuer issues credentials in three roles: STS, the endpoint of a container, and a credential_process.
 type awsIssuer struct {
 	url, file string
 	state     atomic.Pointer[issuerState]
