@@ -60,7 +60,7 @@ func Bare(t testing.TB) *Workspace {
 	w.env = []string{
 		"CHECKPOINT_DISABLE=1", "TF_CLI_ARGS=-no-color",
 		"TF_CLI_ARGS_init=-input=false", "TF_CLI_ARGS_plan=-input=false", "TF_CLI_ARGS_apply=-input=false",
-		"GORACE=atexit_sleep_ms=0 log_path=" + w.Path(raceLog),
+		fmt.Sprintf("GORACE=atexit_sleep_ms=0 log_path=%q", w.Path(raceLog)), // a comma in the name of a test would end the path
 	}
 	w.ConfigureCLI("")
 	t.Cleanup(w.reportRaces)
