@@ -12,7 +12,8 @@
 //	                 reassignments.go, topicstate.go
 //	replicas         health.go: which are healthy, and which a reassignment waits for; logdirs.go: their disks
 //	read-only plans  standin.go: validates topics under another name
-//	records          offsets.go; writes.go: the latest timestamps; producers.go: transaction markers
+//	records          offsets.go; writes.go: the latest timestamps; producers.go: transaction markers;
+//	                 selection.go: only some partitions
 //	stored history   logs.go: the offsets and sizes of logs; logranges.go: the offsets alone, for live rates
 //	ListOffsets      lookups.go sends it to the leaders; tiered.go: without overloading tiered storage
 //	groups           groups.go, sharegroups.go, streamsgroups.go; members.go: what the members of groups read

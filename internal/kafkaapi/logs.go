@@ -25,14 +25,14 @@ type TopicLogs struct {
 // LogReader reads the offsets and sizes of logs on their leaders, without history.Log.First. Concurrent calls share
 // requests.
 type LogReader struct {
-	batches *batching.Batcher[string, TopicLogs]
+	batches *batching.Batcher[selection, TopicLogs]
 }
 
 // NewLogReader returns a reader that repeats its requests while a leader has just changed.
 func (c *Client) NewLogReader() *LogReader {
-	send := func(ctx context.Context, names []string) (found []TopicLogs) {
+	send := func(ctx context.Context, selected []selection) (found []TopicLogs) {
 		c.repeat(ctx, func() (again bool) {
-			topics := c.DescribeTopics(ctx, names)
+			topics := c.describeSelected(ctx, selected)
 			found = c.readLogs(ctx, topics, nil)
 			for i, topic := range topics {
 				again = again || len(topic.Partitions) > 0 && isNewLeader(found[i].Err)
@@ -45,21 +45,21 @@ func (c *Client) NewLogReader() *LogReader {
 	return &LogReader{batches: newOffsetsBatcher(c, send)}
 }
 
-// newOffsetsBatcher joins the calls of a reader that asks for the offsets of whole topics.
-func newOffsetsBatcher[Result any](c *Client, send func(context.Context, []string) []Result) *batching.Batcher[string, Result] {
-	return &batching.Batcher[string, Result]{
-		Doing:   waiting[string](opListOffsets),
+// newOffsetsBatcher joins the calls of a reader that asks for the offsets of topics.
+func newOffsetsBatcher[Result any](c *Client, send func(context.Context, []selection) []Result) *batching.Batcher[selection, Result] {
+	return &batching.Batcher[selection, Result]{
+		Doing:   waiting[selection](opListOffsets),
 		Workers: 1,
 		Start:   c.transport.Start,
 		Send:    send,
-		Fit:     atMost[string](maxNames),
-		Key:     func(name string) any { return name }, // a request can name a partition only once
+		Fit:     atMost[selection](maxNames),
+		Key:     func(s selection) any { return s.topic }, // a request can name a partition only once
 	}
 }
 
-// Read returns a result for each topic, in the same order.
-func (r *LogReader) Read(ctx context.Context, topics []string) []TopicLogs {
-	found, errs := r.batches.DoAll(ctx, topics)
+// Read returns a result for each topic, in the same order. If the call names partitions, it reads only these.
+func (r *LogReader) Read(ctx context.Context, topics []string, only ...int32) []TopicLogs {
+	found, errs := r.batches.DoAll(ctx, selections(topics, only))
 	for i, err := range errs {
 		found[i].Err = cmp.Or(err, found[i].Err)
 	}

@@ -33,7 +33,8 @@ type TopicOffsets struct {
 }
 
 // OffsetReader reads the offsets of topics for one plan (ListOffsets 2). Concurrent calls share requests, and
-// after ten calls with the same question it fetches the answers for the other topics.
+// after ten calls with the same question it fetches the answers for the other topics. A call that names partitions reads
+// only these.
 type OffsetReader struct {
 	client  *Client
 	batches batching.Batcher[offsetsRequest, TopicOffsets]
@@ -44,7 +45,7 @@ type OffsetReader struct {
 }
 
 type offsetsRequest struct {
-	topic string
+	selection
 	// maxAge is in milliseconds, or one of the constants below.
 	maxAge int64
 }
@@ -78,29 +79,31 @@ func (c *Client) NewOffsetReader() *OffsetReader {
 }
 
 // All returns the range of all records of a topic.
-func (r *OffsetReader) All(ctx context.Context, topic string) TopicOffsets {
-	return r.read(ctx, offsetsRequest{topic, anyAge})
+func (r *OffsetReader) All(ctx context.Context, topic string, only ...int32) TopicOffsets {
+	return r.read(ctx, offsetsRequest{selection{topic, only}, anyAge})
 }
 
 // NewerThan returns the first records whose timestamps are at most so many milliseconds old, without End.
-func (r *OffsetReader) NewerThan(ctx context.Context, topic string, maxAge int64) TopicOffsets {
-	return r.read(ctx, offsetsRequest{topic, maxAge})
+func (r *OffsetReader) NewerThan(ctx context.Context, topic string, maxAge int64, only ...int32) TopicOffsets {
+	return r.read(ctx, offsetsRequest{selection{topic, only}, maxAge})
 }
 
 // Local returns the first records that are on the disks of the leaders, without End. Earlier ones are only in tiered
 // storage. The error is ErrUnsupported before Kafka 3.5.
-func (r *OffsetReader) Local(ctx context.Context, topic string) TopicOffsets {
-	return r.read(ctx, offsetsRequest{topic, onlyLocal})
+func (r *OffsetReader) Local(ctx context.Context, topic string, only ...int32) TopicOffsets {
+	return r.read(ctx, offsetsRequest{selection{topic, only}, onlyLocal})
 }
 
 // Partitions returns a topic without offsets.
 func (r *OffsetReader) Partitions(ctx context.Context, topic string) TopicDescription {
-	return r.read(ctx, offsetsRequest{topic, noOffsets}).TopicDescription
+	return r.read(ctx, offsetsRequest{selection{topic: topic}, noOffsets}).TopicDescription
 }
 
 func (r *OffsetReader) read(ctx context.Context, request offsetsRequest) TopicOffsets {
-	if found, ok := r.prefetch(request.maxAge).Take(ctx, request.topic); ok {
-		return found
+	if len(request.only) == 0 {
+		if found, ok := r.prefetch(request.maxAge).Take(ctx, request.topic); ok {
+			return found
+		}
 	}
 
 	found, err := r.batches.Do(ctx, request)
@@ -115,7 +118,7 @@ func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
 			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return tiered[name] })
 		}
 
-		requests := convert(names, func(name string) offsetsRequest { return offsetsRequest{name, maxAge} })
+		requests := convert(names, func(name string) offsetsRequest { return offsetsRequest{selection{topic: name}, maxAge} })
 		responses := make(map[string]TopicOffsets, len(names))
 		for _, found := range r.client.readOffsets(ctx, requests) {
 			responses[found.Name] = found // also errors, or each topic would wait for the same timeout again
@@ -157,7 +160,7 @@ func isNewLeader(err error) bool {
 
 // requestOffsets sends one Metadata, and then asks each leader.
 func (c *Client) requestOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
-	topics := c.DescribeTopics(ctx, convert(requests, func(r offsetsRequest) string { return r.topic }))
+	topics := c.describeSelected(ctx, convert(requests, func(r offsetsRequest) selection { return r.selection }))
 
 	var localTopics []TopicDescription
 	firstTimes, endTimes := map[string]int64{}, map[string]int64{}

@@ -36,18 +36,20 @@ type TopicWrites struct {
 
 // WriteReader reads the timestamps of the latest records (ListOffsets 2). Concurrent calls share requests.
 type WriteReader struct {
-	batches *batching.Batcher[string, TopicWrites]
+	batches *batching.Batcher[selection, TopicWrites]
 }
 
 // NewWriteReader returns a reader for which records are recent if they are at most window old.
 func (c *Client) NewWriteReader(window time.Duration) *WriteReader {
-	send := func(ctx context.Context, names []string) []TopicWrites { return c.readWrites(ctx, names, window) }
+	send := func(ctx context.Context, selected []selection) []TopicWrites {
+		return c.readWrites(ctx, selected, window)
+	}
 	return &WriteReader{batches: newOffsetsBatcher(c, send)}
 }
 
-// Read returns a result for each topic, in the same order.
-func (r *WriteReader) Read(ctx context.Context, topics []string) []TopicWrites {
-	found, errs := r.batches.DoAll(ctx, topics)
+// Read returns a result for each topic, in the same order. If the call names partitions, it reads only these.
+func (r *WriteReader) Read(ctx context.Context, topics []string, only ...int32) []TopicWrites {
+	found, errs := r.batches.DoAll(ctx, selections(topics, only))
 	for i, err := range errs {
 		found[i].Err = cmp.Or(err, found[i].Err)
 	}
@@ -55,10 +57,10 @@ func (r *WriteReader) Read(ctx context.Context, topics []string) []TopicWrites {
 }
 
 // readWrites repeats the requests while a leader has just changed.
-func (c *Client) readWrites(ctx context.Context, names []string, window time.Duration) []TopicWrites {
+func (c *Client) readWrites(ctx context.Context, selected []selection, window time.Duration) []TopicWrites {
 	var found []TopicWrites
 	c.repeat(ctx, func() (again bool) {
-		topics := c.DescribeTopics(ctx, names)
+		topics := c.describeSelected(ctx, selected)
 		answers := writeAnswers{
 			local:  c.askSpecial(ctx, topics, earliestLocal, earliestLocalVersion),
 			start:  c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest)),

@@ -41,14 +41,14 @@ type cluster interface {
 // offsetReader has the methods of kafkaapi.OffsetReader.
 type offsetReader interface {
 	Partitions(ctx context.Context, topic string) kafkaapi.TopicDescription
-	All(ctx context.Context, topic string) kafkaapi.TopicOffsets
-	NewerThan(ctx context.Context, topic string, maxAge int64) kafkaapi.TopicOffsets
-	Local(ctx context.Context, topic string) kafkaapi.TopicOffsets
+	All(ctx context.Context, topic string, only ...int32) kafkaapi.TopicOffsets
+	NewerThan(ctx context.Context, topic string, maxAge int64, only ...int32) kafkaapi.TopicOffsets
+	Local(ctx context.Context, topic string, only ...int32) kafkaapi.TopicOffsets
 }
 
 // topicReader returns a fact for each topic, in the same order.
 type topicReader[Fact any] interface {
-	Read(ctx context.Context, topics []string) []Fact
+	Read(ctx context.Context, topics []string, only ...int32) []Fact
 }
 
 // realCluster is a client that returns its readers as interfaces.

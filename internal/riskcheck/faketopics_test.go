@@ -73,14 +73,19 @@ func (c *fakeCluster) describe(r request, name string) kafkaapi.TopicDescription
 	return described
 }
 
-// askLeaders calls read for each partition with a leader. The description has an error if there are others.
-func (c *fakeCluster) askLeaders(r request, name string, read func(kafkaapi.PartitionDescription, fakePartition)) kafkaapi.TopicDescription {
+// askLeaders calls read for each selected partition with a leader. The description has an error if there are others.
+func (c *fakeCluster) askLeaders(
+	r request, name string, only []int32, read func(kafkaapi.PartitionDescription, fakePartition),
+) kafkaapi.TopicDescription {
 	described := c.describe(r, name)
-	for i, p := range described.Partitions {
+	described.Partitions = slices.DeleteFunc(described.Partitions, func(p kafkaapi.PartitionDescription) bool {
+		return len(only) > 0 && !slices.Contains(only, p.Partition)
+	})
+	for _, p := range described.Partitions {
 		if p.Leader < 0 {
 			described.Err = kafkaapi.ErrNoLeader
 		} else {
-			read(p, c.topics[name].partitions[i])
+			read(p, c.topics[name].partitions[p.Partition])
 		}
 	}
 	return described
@@ -146,24 +151,24 @@ type fakeOffsets struct{ *fakeCluster }
 
 func (c *fakeCluster) NewOffsetReader() offsetReader { return fakeOffsets{c} }
 
-func (o fakeOffsets) read(r request, topic string, first func(fakePartition) int64) kafkaapi.TopicOffsets {
+func (o fakeOffsets) read(r request, topic string, only []int32, first func(fakePartition) int64) kafkaapi.TopicOffsets {
 	found := kafkaapi.TopicOffsets{First: map[int32]int64{}, End: map[int32]int64{}}
-	found.TopicDescription = o.askLeaders(r, topic, func(at kafkaapi.PartitionDescription, p fakePartition) {
+	found.TopicDescription = o.askLeaders(r, topic, only, func(at kafkaapi.PartitionDescription, p fakePartition) {
 		found.First[at.Partition], found.End[at.Partition] = first(p), p.end()
 	})
 	return found
 }
 
-func (o fakeOffsets) All(_ context.Context, topic string) kafkaapi.TopicOffsets {
-	return o.read(readOffsets, topic, func(fakePartition) int64 { return 0 })
+func (o fakeOffsets) All(_ context.Context, topic string, only ...int32) kafkaapi.TopicOffsets {
+	return o.read(readOffsets, topic, only, func(fakePartition) int64 { return 0 })
 }
 
-func (o fakeOffsets) NewerThan(_ context.Context, topic string, maxAge int64) kafkaapi.TopicOffsets {
-	return o.read(readOffsetsByTime, topic, func(p fakePartition) int64 { return p.firstWithin(time.Duration(maxAge) * time.Millisecond) })
+func (o fakeOffsets) NewerThan(_ context.Context, topic string, maxAge int64, only ...int32) kafkaapi.TopicOffsets {
+	return o.read(readOffsetsByTime, topic, only, func(p fakePartition) int64 { return p.firstWithin(time.Duration(maxAge) * time.Millisecond) })
 }
 
-func (o fakeOffsets) Local(_ context.Context, topic string) kafkaapi.TopicOffsets {
-	return o.read(readLocalOffsets, topic, func(p fakePartition) int64 { return p.local })
+func (o fakeOffsets) Local(_ context.Context, topic string, only ...int32) kafkaapi.TopicOffsets {
+	return o.read(readLocalOffsets, topic, only, func(p fakePartition) int64 { return p.local })
 }
 
 func (o fakeOffsets) Partitions(_ context.Context, topic string) kafkaapi.TopicDescription {
@@ -171,20 +176,20 @@ func (o fakeOffsets) Partitions(_ context.Context, topic string) kafkaapi.TopicD
 }
 
 // eachTopic is a topicReader that reads one topic after the other.
-type eachTopic[Fact any] func(topic string) Fact
+type eachTopic[Fact any] func(topic string, only []int32) Fact
 
-func (read eachTopic[Fact]) Read(_ context.Context, topics []string) []Fact {
+func (read eachTopic[Fact]) Read(_ context.Context, topics []string, only ...int32) []Fact {
 	var found []Fact
 	for _, topic := range topics {
-		found = append(found, read(topic))
+		found = append(found, read(topic, only))
 	}
 	return found
 }
 
 func (c *fakeCluster) NewWriteReader(window time.Duration) topicReader[kafkaapi.TopicWrites] {
-	return eachTopic[kafkaapi.TopicWrites](func(topic string) kafkaapi.TopicWrites {
+	return eachTopic[kafkaapi.TopicWrites](func(topic string, only []int32) kafkaapi.TopicWrites {
 		found := kafkaapi.TopicWrites{At: c.now}
-		found.Err = c.askLeaders(readWrites, topic, func(at kafkaapi.PartitionDescription, p fakePartition) {
+		found.Err = c.askLeaders(readWrites, topic, only, func(at kafkaapi.PartitionDescription, p fakePartition) {
 			writes := kafkaapi.PartitionWrites{ID: at.Partition, Leader: at.Leader, End: p.end(), Local: p.local}
 			if first := p.firstWithin(window); first >= 0 {
 				writes.FirstRecent = history.Stamp{Offset: first, Time: c.now.Add(-p.ages[first])}
@@ -200,9 +205,9 @@ func (c *fakeCluster) NewWriteReader(window time.Duration) topicReader[kafkaapi.
 }
 
 func (c *fakeCluster) NewLogReader() topicReader[kafkaapi.TopicLogs] {
-	return eachTopic[kafkaapi.TopicLogs](func(topic string) (found kafkaapi.TopicLogs) {
+	return eachTopic[kafkaapi.TopicLogs](func(topic string, only []int32) (found kafkaapi.TopicLogs) {
 		var logs []history.Log
-		described := c.askLeaders(readLogs, topic, func(at kafkaapi.PartitionDescription, p fakePartition) {
+		described := c.askLeaders(readLogs, topic, only, func(at kafkaapi.PartitionDescription, p fakePartition) {
 			logs = append(logs, history.Log{Partition: at.Partition, End: p.end(), Local: p.local, Bytes: p.bytes()})
 		})
 		return kafkaapi.TopicLogs{Logs: logs, Err: described.Err}

@@ -13,17 +13,17 @@ import (
 func judgeLimits(ctx context.Context, f *Facts, limits risk.RecordLimits) []risk.Finding {
 	switch {
 	case limits.NeedsSizes():
-		return limits.Findings(f.Producers(ctx, limits, sizedWrites(ctx, f, limits.Topic)[limits.Topic]))
+		return limits.Findings(f.Producers(ctx, limits, sizedWrites(ctx, f, []string{limits.Topic})[limits.Topic]))
 	case limits.NeedsWrites():
-		return limits.Findings(f.Producers(ctx, limits, f.Writes(ctx, limits.Topic)[limits.Topic]))
+		return limits.Findings(f.Producers(ctx, limits, f.Writes(ctx, []string{limits.Topic})[limits.Topic]))
 	default:
 		return nil
 	}
 }
 
 // sizedWrites is Facts.Writes with the sizes of the partitions.
-func sizedWrites(ctx context.Context, f *Facts, topics ...string) map[string]risk.Writes {
-	found, logs := f.Writes(ctx, topics...), f.Logs(ctx, topics...)
+func sizedWrites(ctx context.Context, f *Facts, topics []string, only ...int32) map[string]risk.Writes {
+	found, logs := f.Writes(ctx, topics, only...), f.Logs(ctx, topics, only...)
 	for name, writes := range found {
 		found[name] = writes.WithSizes(logs[name])
 	}

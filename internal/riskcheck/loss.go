@@ -99,7 +99,7 @@ func (f *Facts) addLocal(ctx context.Context, loss risk.Loss, records *risk.Reco
 	// A follower can have many more local bytes than the leader, whose offsets these are.
 	var logs risk.Logs
 	if records.HasRemote() {
-		logs = f.Logs(ctx, loss.Topic)[loss.Topic]
+		logs = f.Logs(ctx, []string{loss.Topic})[loss.Topic]
 	}
 	if loss.NeedsSizes() {
 		records.NotRead = cmp.Or(records.NotRead, logs.NotRead)

@@ -108,7 +108,7 @@ func writersOf(ctx context.Context, f *Facts, all allQuotas, e kafkaapi.QuotaEnt
 	}
 
 	topics = slices.Compact(slices.Sorted(slices.Values(topics)))
-	writers.Writes = sizedWrites(ctx, f, topics...)
+	writers.Writes = sizedWrites(ctx, f, topics)
 
 	recent := slices.DeleteFunc(topics, func(name string) bool { return !writers.Writes[name].Recent() })
 	writers.Recompressed, reason = f.Recompressed(ctx, recent)

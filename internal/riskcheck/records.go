@@ -12,9 +12,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// Records returns the first and last offsets of a topic. One that does not exist has no records.
-func (f *Facts) Records(ctx context.Context, topic string) risk.Records {
-	found := f.offsets().All(ctx, topic)
+// Records returns the first and last offsets of a topic, or of only some partitions. One that does not exist has no records.
+func (f *Facts) Records(ctx context.Context, topic string, only ...int32) risk.Records {
+	found := f.offsets().All(ctx, topic, only...)
 	if errors.Is(found.Err, kafkaapi.ErrUnknownTopic) && len(found.Partitions) == 0 {
 		return risk.Records{}
 	}

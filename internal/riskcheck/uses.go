@@ -135,7 +135,7 @@ func (f *Facts) readsWithoutMembers(ctx context.Context, isOfInterest func(risk.
 	}
 
 	var uses []risk.Use
-	writes := f.Writes(ctx, slices.Sorted(maps.Keys(topics))...)
+	writes := f.Writes(ctx, slices.Sorted(maps.Keys(topics)))
 	for _, c := range candidates {
 		if use, isSeen := risk.ReadWithoutMembers(c.group.Name, c.topic, c.group.Committed[c.topic], writes[c.topic]); isSeen {
 			uses = append(uses, use)
@@ -242,7 +242,7 @@ func readsOf(group *kafkaapi.ConsumerGroup) []risk.Use {
 // writers returns the topics of ACLs that got recent records, or may have.
 func (f *Facts) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
 	topics, reason := f.topicsOf(ctx, acls)
-	writes := f.Writes(ctx, topics...)
+	writes := f.Writes(ctx, topics)
 
 	var uses []risk.Use
 	for _, topic := range topics {
