@@ -62,3 +62,12 @@ func TopicList(topics []string) string {
 func IDs[T int | int32](list []T) string {
 	return strings.ReplaceAll(fmt.Sprint(list), " ", ", ")
 }
+
+// SomeIDs is IDs for the first ones of a list, and counts the others.
+func SomeIDs[T int | int32](list []T) string {
+	const shown = 20
+	if more := len(list) - shown; more > 0 {
+		return fmt.Sprintf("%s and %d more", IDs(list[:shown]), more)
+	}
+	return IDs(list)
+}

@@ -71,8 +71,24 @@ const shownTopics = 5
 // first five share a summary, because a default may concern thousands of topics. For that reason the default has the
 // notes, and not each topic.
 func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
+	risks, noted := sortedLosses(ofTopics)
+
+	var notes []Finding
+	for _, note := range loss.later(subject, Records{}) {
+		switch topics := noted[note.Summary]; {
+		case len(topics) > 0:
+			notes = append(notes, Note(note.Summary, note.Detail+appliesTo(topics)))
+		case len(risks) == 0: // it applies to new topics
+			notes = append(notes, note)
+		}
+	}
+	return append(risks, notes...)
+}
+
+// sortedLosses returns the risks of many topics, the worst first, and their notes by summary.
+func sortedLosses(ofTopics []Finding) (risks []Finding, noted map[string][]Finding) {
 	var unread, read, unchecked []Finding
-	noted := map[string][]Finding{}
+	noted = map[string][]Finding{}
 	for _, f := range ofTopics {
 		switch {
 		case f.IsNote():
@@ -87,22 +103,11 @@ func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 	}
 
 	harms := slices.Concat(unread, read)
-
-	var notes []Finding
-	for _, note := range loss.later(subject, Records{}) {
-		switch topics := noted[note.Summary]; {
-		case len(topics) > 0:
-			notes = append(notes, Note(note.Summary, note.Detail+appliesTo(topics)))
-		case len(harms)+len(unchecked) == 0: // it applies to new topics
-			notes = append(notes, note)
-		}
-	}
-
 	for i := shownTopics; i < len(harms); i++ {
 		f := harms[i]
 		harms[i] = Harm(f.Risk, f.Object, "Records of more topics may be deleted", fmt.Sprintf("Topic %q: %s", f.Object, f.Detail))
 	}
-	return slices.Concat(harms, unchecked, notes)
+	return append(harms, unchecked...), noted
 }
 
 // appliesTo returns the end of a default's note: the topics whose notes it replaces, and what those did not check.

@@ -88,16 +88,22 @@ func (c Inheritance) RecordLimits() RecordLimits {
 				found.difference += ", by the planned changes of " + placesOf(edits)
 			}
 
-			i := slices.IndexFunc(limits.lowered, func(o loweredLimit) bool {
-				return o.rule == found.rule && o.limit == found.limit && o.difference == found.difference
-			})
-			if i < 0 {
-				i, limits.lowered = len(limits.lowered), append(limits.lowered, found)
-			}
-			limits.lowered[i].leaders = append(limits.lowered[i].leaders, id)
+			same := limits.add(found)
+			same.leaders = append(same.leaders, id)
 		}
 	}
 	return limits
+}
+
+// add adds a limit unless an equal one is there, and returns the one that is there then.
+func (l *RecordLimits) add(found loweredLimit) *loweredLimit {
+	i := slices.IndexFunc(l.lowered, func(o loweredLimit) bool {
+		return o.rule == found.rule && o.limit == found.limit && o.difference == found.difference
+	})
+	if i < 0 {
+		i, l.lowered = len(l.lowered), append(l.lowered, found)
+	}
+	return &l.lowered[i]
 }
 
 // MayLowerLimits reports whether the planned edit of brokers lowers a limit for any topic that inherits it.

@@ -89,6 +89,7 @@ func brokersOf(topic kafkaapi.TopicDescription) (all, offline []int32) {
 // brokerLayers has the values that topics inherit from one broker.
 type brokerLayers struct {
 	risk.Layers
+	Err    error
 	IsDown bool
 	// OfTopic says that the broker has described a topic and not itself. That lacks some values which the topic overrides.
 	OfTopic bool
@@ -123,35 +124,41 @@ func (f *Facts) BrokersOf(
 	return inheritance, down
 }
 
-// layersAt asks each broker once in a plan. One that may not describe itself describes the topic instead, which
-// needs no permission on the cluster. base has the values of the topic at any broker.
+// layersAt returns the values that a topic inherits from a broker. base has the values of the topic at any broker.
 func (f *Facts) layersAt(ctx context.Context, topic kafkaapi.Entity, base risk.Layers, id int32) brokerLayers {
-	read := func(entity kafkaapi.Entity, keys []string) (brokerLayers, error) {
-		options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: keys, At: &id}
-		described := f.kafka.DescribeConfigs(ctx, []kafkaapi.Entity{entity}, options)[0]
-
-		layers := layersOf(described)
-		layers[risk.TopicLevel] = nil
-		isDown := errors.Is(described.Err, kafkaapi.ErrBrokerUnavailable)
-		return brokerLayers{Layers: layers, IsDown: isDown, OfTopic: entity == topic && !isDown}, described.Err
-	}
-
-	found := f.brokerLayers.Of(id).Value(func() brokerLayers {
-		found, err := read(kafkaapi.BrokerEntity(id), nil)
-		if errors.Is(err, kafkaapi.ErrNotAuthorized) {
-			f.deniesBrokers.Store(true)
-		}
-		if err != nil && !found.IsDown {
-			found, _ = read(topic, risk.LayerKeys())
-		}
-		return found
-	})
+	found := f.sharedLayers(ctx, topic, id)
 
 	base[risk.TopicLevel] = nil
 	if found.OfTopic && slices.ContainsFunc(risk.LayerKeys(), func(key string) bool { return base.Has(key) && !found.Has(key) }) {
-		found, _ = read(topic, risk.LayerKeys())
+		found = f.readLayers(ctx, id, topic, risk.LayerKeys())
 	}
 	return found
+}
+
+// sharedLayers asks each broker once in a plan. One that may not describe itself describes the topic instead, which
+// needs no permission on the cluster.
+func (f *Facts) sharedLayers(ctx context.Context, topic kafkaapi.Entity, id int32) brokerLayers {
+	return f.brokerLayers.Of(id).Value(func() brokerLayers {
+		found := f.readLayers(ctx, id, kafkaapi.BrokerEntity(id), nil)
+		if errors.Is(found.Err, kafkaapi.ErrNotAuthorized) {
+			f.deniesBrokers.Store(true)
+		}
+		if found.Err != nil && !found.IsDown {
+			found = f.readLayers(ctx, id, topic, risk.LayerKeys())
+		}
+		return found
+	})
+}
+
+// readLayers has a broker describe itself or a topic.
+func (f *Facts) readLayers(ctx context.Context, id int32, entity kafkaapi.Entity, keys []string) brokerLayers {
+	options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: keys, At: &id}
+	described := f.kafka.DescribeConfigs(ctx, []kafkaapi.Entity{entity}, options)[0]
+
+	layers := layersOf(described)
+	layers[risk.TopicLevel] = nil
+	isDown := errors.Is(described.Err, kafkaapi.ErrBrokerUnavailable)
+	return brokerLayers{Layers: layers, Err: described.Err, IsDown: isDown, OfTopic: entity.Type == kafkaapi.EntityTopic && !isDown}
 }
 
 // completed returns the layers of a broker with the values of base for the configs that the broker does not report.

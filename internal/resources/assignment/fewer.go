@@ -70,7 +70,7 @@ func (p *operation) lastReplica(held placement.Assignment, wanted func(partition
 			partitions = append(partitions, partition)
 		}
 	}
-	return riskcheck.LastReplica{Topic: p.Topic, Partitions: someIDs(partitions)}, len(partitions) > 0
+	return riskcheck.LastReplica{Topic: p.Topic, Partitions: display.SomeIDs(partitions)}, len(partitions) > 0
 }
 
 // reportUnknownLastReplica is reportLastReplica while another value that decides on replicas is unknown.

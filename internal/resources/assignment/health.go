@@ -109,15 +109,7 @@ func (p *operation) checkRunningMoves(c comparison) {
 func byReason(partitions map[string][]int) string {
 	var lines []string
 	for _, reason := range slices.Sorted(maps.Keys(partitions)) {
-		lines = append(lines, fmt.Sprintf("Partitions %s: %s.", someIDs(partitions[reason]), reason))
+		lines = append(lines, fmt.Sprintf("Partitions %s: %s.", display.SomeIDs(partitions[reason]), reason))
 	}
 	return strings.Join(lines, "\n")
-}
-
-// someIDs lists the first partitions, and counts the others.
-func someIDs(partitions []int) string {
-	if more := len(partitions) - shownPartitions; more > 0 {
-		return fmt.Sprintf("%s and %d more", display.IDs(partitions[:shownPartitions]), more)
-	}
-	return display.IDs(partitions)
 }
