@@ -37,7 +37,7 @@ var configRules = []configRule{
 	{Outage, []string{segmentBytes, maxMessageBytes}, batchAboveSegment},
 	{Outage, []string{segmentBytes}, segmentBelowStoredBatch},
 	{Outage, []string{dirtyRatio}, neverDirtyEnough},
-	recordSize.of("max.decompressed.message.bytes"),
+	recordSize.of(maxRecordBytes),
 	recordAge.of(timestampBefore, timestampType),
 	recordAge.of(timestampDifference, timestampType),
 	clockSkew.of(timestampAfter, timestampType),

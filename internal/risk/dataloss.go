@@ -26,6 +26,7 @@ type Loss struct {
 	isTiered bool
 	// whyUnknown has the reason and the remedy if a cause has the value Unknown.
 	whyUnknown string
+	wayOut     wayOut
 }
 
 // cause is an effect on the replicas of some brokers, or on all if there are none.
@@ -34,6 +35,9 @@ type cause struct {
 	brokers []int32
 	// others names the other edits of the plan that the effect needs.
 	others string
+	// partitions are those that move to the one broker, if the cause is a move. Otherwise it leaves out arrivals.
+	partitions []int32
+	arrivals   Arrivals
 }
 
 // LossByDeletion returns the loss of a whole topic. reason says in full sentences why the plan deletes it.
@@ -44,6 +48,14 @@ func LossByDeletion(topic, reason string) Loss {
 
 // NeedsRecords reports whether the findings depend on any fact.
 func (l Loss) NeedsRecords() bool { return l.countsRecords() || l.has(byElection) || l.State.Of != "" }
+
+// Partitions returns the only partitions whose facts the findings need, or none if they need all.
+func (l Loss) Partitions() (ids []int32) {
+	for _, c := range l.causes {
+		ids = union(ids, c.partitions)
+	}
+	return ids
+}
 
 // NeedsSizes reports whether the sizes of partitions decide which records Kafka deletes.
 func (l Loss) NeedsSizes() bool { return l.has(bySize) }
@@ -125,8 +137,14 @@ func (c cause) isRetention() bool { return c.reach.by == byAge && !c.reach.some 
 
 // concerns reports whether a partition may have a replica on a broker of the cause.
 func (c cause) concerns(p Partition) bool {
-	isConcerned := func(broker int32) bool { return slices.Contains(c.brokers, broker) }
-	return len(c.brokers) == 0 || len(p.Replicas) == 0 || slices.ContainsFunc(p.Replicas, isConcerned)
+	if len(c.partitions) > 0 {
+		return slices.Contains(c.partitions, p.ID)
+	}
+
+	isConcerned := func(broker int32) bool {
+		return (len(c.brokers) == 0 || slices.Contains(c.brokers, broker)) && !c.arrivals.hasCopied(p.ID, broker)
+	}
+	return len(p.Replicas) == 0 || slices.ContainsFunc(p.Replicas, isConcerned)
 }
 
 func (c cause) firstKept(p Partition) int64 {
@@ -284,11 +302,11 @@ func (l Loss) harm(name Name, verb, detail string) Finding {
 	case l.deletesTopic:
 		records = "All records"
 	}
-	return Harm(name, l.Topic, fmt.Sprintf("%s of topic %q %s be deleted", records, l.Topic, verb), detail)
+	return Harm(name, l.Topic, fmt.Sprintf("%s of topic %q %s be deleted", records, l.Topic, verb), detail+l.wayOut.line())
 }
 
 func (l Loss) notChecked(name Name, reason string) Finding {
-	return NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason+"\n\n"+l.Causes())
+	return NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason+"\n\n"+l.Causes()+l.wayOut.line())
 }
 
 // LossNotChecked returns the finding about a change whose configs could not be read. subject names the topic or
@@ -302,7 +320,9 @@ func (l Loss) Causes() string {
 	var lines []string
 	for _, c := range joined(l.causes) {
 		line := c.Difference
-		if len(c.brokers) > 0 {
+		if len(c.partitions) > 0 {
+			line += " (" + valuesOf(c.brokers[0], c.partitions) + ")"
+		} else if len(c.brokers) > 0 {
 			var names []string
 			for _, id := range c.brokers {
 				names = append(names, brokerName(id))
@@ -343,7 +363,8 @@ func joined(causes []cause) []cause {
 	var all []cause
 	for _, c := range causes {
 		i := slices.IndexFunc(all, func(earlier cause) bool {
-			return strings.Contains(earlier.Difference, c.Difference) && earlier.others == c.others && slices.Equal(earlier.brokers, c.brokers)
+			return strings.Contains(earlier.Difference, c.Difference) && earlier.others == c.others &&
+				slices.Equal(earlier.brokers, c.brokers) && slices.Equal(earlier.partitions, c.partitions)
 		})
 		if i < 0 {
 			all = append(all, c)

@@ -38,7 +38,7 @@ func (c Inheritance) causesAt(broker int32) []cause {
 
 	var causes []cause
 	for edits, effect := range added(c, broker, judge, Effect.isWithin) {
-		causes = append(causes, cause{Effect: effect, others: placesOf(edits[:len(edits)-1])})
+		causes = append(causes, cause{Effect: effect, others: placesOf(edits[:len(edits)-1]), arrivals: c.Arrivals})
 	}
 	return causes
 }

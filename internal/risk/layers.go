@@ -19,6 +19,9 @@ const (
 	BrokerLevel
 	DefaultLevel
 	StaticLevel
+
+	// MoveLevel is that of an edit which has no values, and gives a partition those of another broker.
+	MoveLevel Level = -1
 )
 
 // Layers has the values of each level. A config that topics inherit has its name for topics.
@@ -73,7 +76,7 @@ var layerKeys = slices.Compact(slices.Sorted(slices.Values(
 // Edit is the planned change of one level. Its keys are names for topics.
 type Edit struct {
 	Level Level
-	// Broker is the ID for BrokerLevel.
+	// Broker is the ID for BrokerLevel and MoveLevel.
 	Broker        int32
 	Set           Values
 	Reset, Hidden []string
@@ -89,6 +92,8 @@ func (e Edit) sets(key string) bool {
 	return isSet
 }
 
+func (e Edit) setsUnknown() bool { return slices.Contains(slices.Collect(maps.Values(e.Set)), Unknown) }
+
 // Keys returns the configs that the edit sets or resets.
 func (e Edit) Keys() []string { return append(slices.Sorted(maps.Keys(e.Set)), e.Reset...) }
 
@@ -97,7 +102,8 @@ func (e Edit) Same(other Edit) bool {
 	return e.IsAt(other) && maps.Equal(e.Set, other.Set) && slices.Equal(e.Reset, other.Reset)
 }
 
-func (e Edit) reaches(broker int32) bool { return e.Level != BrokerLevel || e.Broker == broker }
+// Reaches reports whether the edit may change the values at a broker.
+func (e Edit) Reaches(broker int32) bool { return e.Level != BrokerLevel || e.Broker == broker }
 
 // placesOf names the levels of edits: "broker 1 and the cluster default".
 func placesOf(edits []Edit) string {
@@ -137,6 +143,9 @@ type Inheritance struct {
 	Others  []Edit
 	// made has the earlier writes of an apply. See Before.
 	made []Edit
+	// Arrivals has the earlier moves of an apply, and Lists the replicas of each partition. Only Outage needs those.
+	Arrivals Arrivals
+	Lists    map[int32][]int32
 }
 
 // AddDownBroker adds a broker that does not answer. It has the values of another one, but those that the edit uncovers
@@ -160,13 +169,14 @@ func (c Inheritance) brokerIDs() []int32 { return slices.Sorted(maps.Keys(c.Brok
 // value returns the effective value at a broker after some edits. If one edit of a level sets a config and another
 // resets it, it is set. The reset alone is another combination.
 func (c Inheritance) value(broker int32, key string, edits []Edit) string {
+	broker = brokerAfter(broker, edits)
 	layers := c.Brokers[broker]
 	layers[TopicLevel] = c.Own
 
 	for level, values := range layers {
 		value, isSet := values[key]
 		for _, e := range edits {
-			if e.Level != Level(level) || !e.reaches(broker) {
+			if e.Level != Level(level) || !e.Reaches(broker) {
 				continue
 			}
 			if next, sets := e.Set[key]; sets {
@@ -254,21 +264,23 @@ func added[T Effect | loweredLimit](
 	}
 
 	return func(yield func([]Edit, T) bool) {
-		if !c.Planned.reaches(broker) {
+		if !c.Planned.Reaches(broker) {
 			return
 		}
 
 		for _, others := range combinations(c.Others, broker) {
 			edits := with(others, c.Planned)
 			results := judge(edits)
-			if len(results) == 0 {
+			if len(results) == 0 || !c.canOccur(edits) {
 				continue
 			}
 
 			var known []T
 			parts := combinations(edits, broker)
 			for _, part := range parts[1 : len(parts)-1] {
-				known = append(known, judge(part)...)
+				if c.canOccur(part) {
+					known = append(known, judge(part)...)
+				}
 			}
 
 			for _, found := range results {
@@ -307,7 +319,7 @@ func inResult[T Effect | loweredLimit](
 func combinations(edits []Edit, broker int32) [][]Edit {
 	all := [][]Edit{nil}
 	for _, e := range edits {
-		if !e.reaches(broker) {
+		if !e.Reaches(broker) {
 			continue
 		}
 		for _, smaller := range all {

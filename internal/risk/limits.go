@@ -12,6 +12,7 @@ const (
 	segmentBytes        = "segment.bytes"
 	segmentMs           = "segment.ms"
 	maxMessageBytes     = "max.message.bytes"
+	maxRecordBytes      = "max.decompressed.message.bytes"
 	timestampType       = "message.timestamp.type"
 	timestampBefore     = "message.timestamp.before.max.ms"
 	timestampAfter      = "message.timestamp.after.max.ms"

@@ -50,6 +50,10 @@ func (c Inheritance) Outage(r Replication) []Finding {
 	}
 
 	for _, id := range c.brokerIDs() {
+		if c.Arrivals.isNewcomer(id, c.Lists) {
+			continue
+		}
+
 		judge := func(edits []Edit) []Effect {
 			return c.view(id, edits, layerKeys, false).withoutMinimum().Effects(Outage)
 		}

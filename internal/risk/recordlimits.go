@@ -54,6 +54,7 @@ func ConcernsLimits(changed []string) bool {
 type RecordLimits struct {
 	Topic   string
 	lowered []loweredLimit
+	wayOut  wayOut
 }
 
 // limit is a new value, with the configs that say how to compare it with stored records.
@@ -70,6 +71,14 @@ type loweredLimit struct {
 	difference string
 	// leaders are the brokers that have the limit. AnyBroker stands for all.
 	leaders []int32
+	// partitions takes their place if the limit is that of a move. Otherwise it leaves out arrivals.
+	partitions []int32
+	arrivals   Arrivals
+}
+
+func (l loweredLimit) concerns(p PartitionWrites) bool {
+	isLed := slices.Contains(l.leaders, p.Leader) || slices.Contains(l.leaders, AnyBroker)
+	return slices.Contains(l.partitions, p.ID) || isLed && !l.arrivals.hasMadeLeader(p.ID, p.Leader)
 }
 
 // isWithin reports whether another limit rejects at least the same records.
@@ -89,7 +98,7 @@ func (c Inheritance) RecordLimits() RecordLimits {
 			}
 
 			same := limits.add(found)
-			same.leaders = append(same.leaders, id)
+			same.leaders, same.arrivals = append(same.leaders, id), c.Arrivals
 		}
 	}
 	return limits
@@ -148,6 +157,14 @@ func Recompresses(codec string) bool {
 // NeedsWrites reports whether the change lowers any limit.
 func (l RecordLimits) NeedsWrites() bool { return len(l.lowered) > 0 }
 
+// Partitions returns the only partitions whose facts the findings need, or none if they need all.
+func (l RecordLimits) Partitions() (ids []int32) {
+	for _, limit := range l.lowered {
+		ids = union(ids, limit.partitions)
+	}
+	return ids
+}
+
 // NeedsSizes reports whether the findings need Writes.WithSizes.
 func (l RecordLimits) NeedsSizes() bool { return slices.ContainsFunc(l.lowered, loweredLimit.isSize) }
 
@@ -164,7 +181,7 @@ func (l RecordLimits) Findings(w Writes) []Finding {
 
 	if harm := linesOf(effects, Effect.isHarm); harm != "" {
 		return []Finding{Harm(Outage, l.Topic, fmt.Sprintf("Topic %q will reject the records of its producers", l.Topic),
-			harm+"\nSet a higher value, or change the producers first.")}
+			harm+cmp.Or(l.wayOut.line(), "\nSet a higher value, or change the producers first."))}
 	}
 
 	title := fmt.Sprintf("topic %q", l.Topic)
@@ -179,7 +196,7 @@ func (l RecordLimits) Findings(w Writes) []Finding {
 func (l loweredLimit) effect(w Writes) (Effect, bool) {
 	doubt, missing := "", w.NotRead
 	for _, p := range w.observe() {
-		if !slices.Contains(l.leaders, p.Leader) && !slices.Contains(l.leaders, AnyBroker) {
+		if !l.concerns(p.PartitionWrites) {
 			continue
 		}
 

@@ -29,7 +29,7 @@ func (c Inheritance) Before(earlier []Written) Inheritance {
 
 	for _, w := range slices.Backward(earlier) {
 		if w.Fails { // as if it had not begun, also if a broker shows it already
-			c = c.after(w.only(func(key string) bool { return c.isInEffect(w, key) }).undo(w.Replaced))
+			c = c.After(w.only(func(key string) bool { return c.isInEffect(w, key) }).undo(w.Replaced))
 			continue
 		}
 
@@ -41,7 +41,7 @@ func (c Inheritance) Before(earlier []Written) Inheritance {
 			continue
 		}
 
-		c = c.after(edit.undo(w.Replaced))
+		c = c.After(edit.undo(w.Replaced))
 		c.made = withEarlier(c.made, edit)
 		if edit.IsAt(c.Planned) {
 			c.Planned = edit.then(c.Planned)
@@ -55,7 +55,7 @@ func (c Inheritance) Before(earlier []Written) Inheritance {
 // Now returns the planned edit alone, on the values after the earlier writes.
 func (c Inheritance) Now() Inheritance {
 	for _, edit := range c.made {
-		c = c.after(edit)
+		c = c.After(edit)
 	}
 	c.Others, c.made = nil, nil
 	return c
@@ -64,7 +64,7 @@ func (c Inheritance) Now() Inheritance {
 // isInEffect reports whether a config has the value of a write, or is about to get it.
 func (c Inheritance) isInEffect(w Written, key string) bool {
 	for id, layers := range c.Brokers {
-		if !w.reaches(id) || w.Level == BrokerLevel && IsIgnoredOnBroker(key, layers[StaticLevel]) {
+		if !w.Reaches(id) || w.Level == BrokerLevel && IsIgnoredOnBroker(key, layers[StaticLevel]) {
 			continue
 		}
 
@@ -78,8 +78,8 @@ func (c Inheritance) isInEffect(w Written, key string) bool {
 	return false
 }
 
-// after returns a copy whose values have an edit.
-func (c Inheritance) after(e Edit) Inheritance {
+// After returns a copy whose values have an edit.
+func (c Inheritance) After(e Edit) Inheritance {
 	if e.Level == TopicLevel {
 		c.Own = Layers{TopicLevel: c.Own}.After(e)[TopicLevel]
 		return c
@@ -87,7 +87,7 @@ func (c Inheritance) after(e Edit) Inheritance {
 
 	c.Brokers = maps.Clone(c.Brokers)
 	for id, layers := range c.Brokers {
-		if e.reaches(id) {
+		if e.Reaches(id) {
 			c.Brokers[id] = layers.After(e)
 		}
 	}
@@ -190,11 +190,13 @@ func (c ConfigChange) effectOf(rule configRule) (Effect, bool) {
 // AtRisk returns the partitions that the planned edit of min.insync.replicas has to be judged for. After earlier writes,
 // these are the ones that reject producers in the result, and neither with nor without those writes.
 func (c Inheritance) AtRisk(r Replication) Replication {
+	hasArrived := func(p ReplicaCount) bool { return c.Arrivals.hasMadeLeader(p.Partition, p.Leader) }
+	r.Partitions = slices.DeleteFunc(slices.Clone(r.Partitions), hasArrived)
 	if !c.followsWrites() {
 		return r
 	}
 
-	r.Partitions = slices.DeleteFunc(slices.Clone(r.Partitions), func(p ReplicaCount) bool {
+	r.Partitions = slices.DeleteFunc(r.Partitions, func(p ReplicaCount) bool {
 		if _, isKnown := c.Brokers[p.Leader]; !isKnown {
 			p.Leader = c.brokerIDs()[0]
 		}

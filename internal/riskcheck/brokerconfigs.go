@@ -9,10 +9,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -26,6 +26,7 @@ type BrokerConfigs struct {
 	earlier earlierChanges
 	// inheritance has the brokers and their edits, without a topic.
 	inheritance risk.Inheritance
+	moves       lazy.Cell[movedTopics]
 }
 
 // Broker has all configs of a broker, with their synonyms.
@@ -74,14 +75,16 @@ func (c *BrokerConfigs) record(f *Facts) {
 func (c *BrokerConfigs) object() string { return "broker/" + cmp.Or(c.Entity.Name, "default") }
 
 // of returns the change as one topic inherits it.
-func (c *BrokerConfigs) of(topic string, own risk.Values) risk.Inheritance {
+func (c *BrokerConfigs) of(ctx context.Context, f *Facts, topic string, own risk.Values) risk.Inheritance {
 	one := c.inheritance
 	one.Topic, one.Own, one.Others = topic, own, slices.Concat(c.earlier.ofTopics[topic].edits, one.Others)
+	one.Arrivals = arrivals(ctx, f, c, topic)
 	return one.Before(c.earlier.written.ofTopics[topic])
 }
 
 // onItsBrokers leaves out the brokers that have no replica of the topic. All stay if its replicas are not known.
 func onItsBrokers(topic risk.Inheritance, described kafkaapi.TopicDescription) risk.Inheritance {
+	topic.Lists = replicasOf(described)
 	if brokers, _ := brokersOf(described); len(brokers) > 0 {
 		topic.Brokers = maps.Clone(topic.Brokers)
 		maps.DeleteFunc(topic.Brokers, func(id int32, _ risk.Layers) bool { return !slices.Contains(brokers, id) })
@@ -89,16 +92,11 @@ func onItsBrokers(topic risk.Inheritance, described kafkaapi.TopicDescription) r
 	return topic
 }
 
-// forEach judges all topics at the same time, so that they share their requests.
-func (c *BrokerConfigs) forEach(topics map[string]risk.Values, judge func(risk.Inheritance) []risk.Finding) []risk.Finding {
-	findings := make([][]risk.Finding, len(topics))
-
-	var judging sync.WaitGroup
-	for i, name := range slices.Sorted(maps.Keys(topics)) {
-		judging.Go(func() { findings[i] = judge(c.of(name, topics[name])) })
-	}
-	judging.Wait()
-	return slices.Concat(findings...)
+// forEach judges the change as each topic inherits it.
+func (c *BrokerConfigs) forEach(
+	ctx context.Context, f *Facts, topics map[string]risk.Values, judge func(risk.Inheritance) []risk.Finding,
+) []risk.Finding {
+	return judgeEach(topics, func(name string, own risk.Values) []risk.Finding { return judge(c.of(ctx, f, name, own)) })
 }
 
 // topicsWith returns the topics that have an earlier edit which matches, sorted.
@@ -125,7 +123,7 @@ func inheritedLoss(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Findi
 	}
 
 	topics, reason := f.AllTopicConfigs(ctx)
-	findings := c.forEach(topics, func(topic risk.Inheritance) []risk.Finding { return judgeLoss(ctx, f, topic.Loss()) })
+	findings := c.forEach(ctx, f, topics, func(topic risk.Inheritance) []risk.Finding { return judgeLoss(ctx, f, topic.Loss()) })
 	if reason != "" {
 		findings = append(findings, risk.LossNotChecked(c.object(), c.Entity.String(), reason+"\n\n"+loss.Causes()))
 	}
@@ -142,7 +140,7 @@ func inheritedLimits(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Fin
 	}
 
 	topics, reason := f.AllTopicConfigs(ctx)
-	findings := c.forEach(topics, func(topic risk.Inheritance) []risk.Finding { return judgeLimits(ctx, f, topic.RecordLimits()) })
+	findings := c.forEach(ctx, f, topics, func(topic risk.Inheritance) []risk.Finding { return judgeLimits(ctx, f, topic.RecordLimits()) })
 	if reason != "" {
 		findings = append(findings, risk.LimitsNotRead(c.object(), c.Entity.String(), reason))
 	}
@@ -161,7 +159,7 @@ func inheritedOutage(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Fin
 	topics, _ := f.AllTopicConfigs(ctx)
 	for _, name := range edited {
 		if own, isRead := topics[name]; isRead {
-			topic := onItsBrokers(c.of(name, own), f.AllPartitions(ctx)[name])
+			topic := onItsBrokers(c.of(ctx, f, name, own), f.AllPartitions(ctx)[name])
 			findings = append(findings, topic.Outage(risk.Replication{})...)
 		}
 	}
@@ -178,7 +176,7 @@ func inheritedMinimum(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Fi
 
 	topics, reason := f.AllTopicConfigs(ctx)
 	partitions := f.AllPartitions(ctx)
-	findings := c.forEach(topics, func(topic risk.Inheritance) []risk.Finding {
+	findings := c.forEach(ctx, f, topics, func(topic risk.Inheritance) []risk.Finding {
 		replication := risk.Replication{Partitions: replicaCounts(partitions[topic.Topic]), Capped: f.kafka.CapsMinInSync()}
 		return topic.Together(replication, c.earlier.ofTopics[topic.Topic].replicas)
 	})
@@ -254,7 +252,7 @@ func (c *BrokerConfigs) raisedPartitions(ctx context.Context, f *Facts, changes 
 	keepsValue := func(p risk.ReplicaCount) bool { return !changes[p.Leader].RaisesMinInSync() }
 
 	for _, name := range slices.Sorted(maps.Keys(topics)) {
-		configs := c.of(name, topics[name])
+		configs := c.of(ctx, f, name, topics[name])
 		switch topic := f.AllPartitions(ctx)[name]; {
 		case configs.Own[risk.MinInSync] != "", errors.Is(topic.Err, kafkaapi.ErrUnknownTopic):
 		case f.settings.HasMoved != nil && f.settings.HasMoved(name) && f.acceptsOutage(name):

@@ -16,6 +16,7 @@ type plannedChanges struct {
 	// ofBrokers has the edits of brokers and of the cluster default.
 	ofBrokers []risk.Edit
 	ofTopics  map[string]topicChanges
+	moves     map[string][]risk.Move
 }
 
 // topicChanges has the planned changes of one topic.
@@ -30,7 +31,8 @@ type earlierChanges struct {
 	// ofBrokers has the edits of brokers and of the cluster default.
 	ofBrokers []risk.Edit
 	ofTopics  map[string]topicChanges
-	// written takes the place of all edits for a write of configs.
+	moves     map[string][]risk.Move
+	// written takes the place of all edits for a write of configs or a move.
 	written Written
 }
 
@@ -41,7 +43,7 @@ func (e earlierChanges) forWrite(written *Written) earlierChanges {
 		return e
 	}
 
-	earlier := earlierChanges{ofTopics: map[string]topicChanges{}, written: *written}
+	earlier := earlierChanges{ofTopics: map[string]topicChanges{}, moves: written.moves, written: *written}
 	for topic := range written.ofTopics {
 		earlier.ofTopics[topic] = topicChanges{}
 	}
@@ -71,6 +73,7 @@ func (f *Facts) planTopicEdit(topic string, edit risk.Edit) earlierChanges {
 	changes.edits = withoutRepeated(changes.edits, edit)
 	p.set(topic, changes)
 	earlier := f.earlier(p, topic)
+	earlier.moves = f.earlierMoves(map[string][]risk.Move{topic: p.moves[topic]})
 
 	changes.edits = append(changes.edits, edit)
 	p.set(topic, changes)
@@ -89,6 +92,30 @@ func (f *Facts) planReplicas(change risk.ReplicaChange) earlierChanges {
 	return earlier
 }
 
+// planMoves records moves. They add up only with edits, because each is judged from the present leader.
+func (f *Facts) planMoves(byTopic map[string][]risk.Move) earlierChanges {
+	p := f.changes
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if p.moves == nil {
+		p.moves = map[string][]risk.Move{}
+	}
+	var edited []string
+	for topic, moves := range byTopic {
+		p.moves[topic] = append(p.moves[topic], moves...)
+		if _, isEdited := p.ofTopics[topic]; isEdited {
+			edited = append(edited, topic)
+		}
+	}
+	return f.earlier(p, edited...)
+}
+
+// earlierMoves returns a copy without the moves of plans that Terraform has discarded.
+func (f *Facts) earlierMoves(moves map[string][]risk.Move) map[string][]risk.Move {
+	return withoutMoves(moves, func(m risk.Move) bool { return f.settings.IsDiscarded(m.Request) })
+}
+
 // planBrokerEdit records an edit of a broker's configs or of the cluster default.
 func (f *Facts) planBrokerEdit(edit risk.Edit) earlierChanges {
 	p := f.changes
@@ -97,6 +124,7 @@ func (f *Facts) planBrokerEdit(edit risk.Edit) earlierChanges {
 
 	p.ofBrokers = withoutRepeated(p.ofBrokers, edit)
 	earlier := f.earlier(p, slices.Collect(maps.Keys(p.ofTopics))...)
+	earlier.moves = f.earlierMoves(p.moves)
 
 	p.ofBrokers = append(p.ofBrokers, edit)
 	return earlier

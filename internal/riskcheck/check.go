@@ -4,6 +4,9 @@ package riskcheck
 
 import (
 	"context"
+	"maps"
+	"slices"
+	"sync"
 
 	"github.com/hashicorp/terraform-plugin-log/tflog"
 
@@ -101,4 +104,16 @@ func (c check) run(ctx context.Context, f *Facts, change Change) []risk.Finding 
 		tflog.Debug(ctx, "A risk check has findings", map[string]any{"check": c.name, "findings": len(findings)})
 	}
 	return findings
+}
+
+// judgeEach judges all topics at the same time, so that they share their requests. The findings are in order of the names.
+func judgeEach[T risk.Values | risk.Moved](topics map[string]T, judge func(name string, topic T) []risk.Finding) []risk.Finding {
+	findings := make([][]risk.Finding, len(topics))
+
+	var judging sync.WaitGroup
+	for i, name := range slices.Sorted(maps.Keys(topics)) {
+		judging.Go(func() { findings[i] = judge(name, topics[name]) })
+	}
+	judging.Wait()
+	return slices.Concat(findings...)
 }

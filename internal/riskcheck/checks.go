@@ -30,6 +30,10 @@ var checks = []check{
 	{"a default on Kafka up to 2.4.0", on(forgottenTopicConfigs), fails},
 	{"removed configs that come back", on(returningConfigs), notes},
 
+	// Moves, and TopicConfigs and BrokerConfigs together with the moves of other resources
+	{"the records that the new broker of a partition deletes", on(movedLoss), fails},
+	{"the limits of a new first replica", on(movedLimits), notes},
+
 	// Replicas, LastReplica, Growth, DownReplicas
 	{"the replicas in sync during a move", on(tooFewReplicas), fails},
 	{"a topic that keeps one replica", on(lastReplica), fails},

@@ -8,15 +8,17 @@
 //	changes.go        the changes of configs and replicas that add up in one plan
 //	facts.go          Facts: the data that one plan reads once
 //	apply.go          ApplyFacts: the facts for the writes that an apply judges itself
-//	written.go        the writes of configs that an apply has begun, and the values that they have replaced
+//	written.go        the writes of configs and the moves that an apply has begun, and the values that they have replaced
+//	turns.go          which checks of an apply wait for each other
 //	outcomes.go       the ways in which the writes in progress can fail
 //	cluster.go        the requests that Facts may send
 //
 // Each kind of change has a file with the functions of its checks: topicconfigs.go, brokerconfigs.go, newconfigs.go,
-// deletion.go, replacement.go, replicas.go, partitions.go, quotas.go, credential.go and acl.go. The others read facts:
+// deletion.go, replacement.go, replicas.go, moves.go, partitions.go, quotas.go, credential.go and acl.go. The others read facts:
 //
 //	layers.go         described configs as the levels of risk.Inheritance
 //	inheritance.go    the values that one topic inherits from each of its brokers
+//	movedtopics.go    the values that topics inherit from the brokers of their moves
 //	alltopics.go      the names, configs and partitions of all topics
 //	records.go        offsets and sizes; loss.go reads as many facts as a loss of records needs
 //	writes.go         the latest records; limits.go adds the facts that a limit on records needs

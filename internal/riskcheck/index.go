@@ -39,7 +39,7 @@ func inheritedIndex(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Find
 
 	topics, reason := f.AllTopicConfigs(ctx) // the reason includes that of the sizes
 	sizes, _ := f.PartitionSizes(ctx)
-	findings := c.forEach(topics, func(topic risk.Inheritance) []risk.Finding {
+	findings := c.forEach(ctx, f, topics, func(topic risk.Inheritance) []risk.Finding {
 		described := f.AllPartitions(ctx)[topic.Topic]
 		return onItsBrokers(topic, described).SmallerIndex(sizedPartitions(described, sizes[topic.Topic]))
 	})
@@ -51,10 +51,7 @@ func inheritedIndex(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Find
 
 // sizedPartitions returns the partitions that have a size. They have no replicas if the topic could not be described.
 func sizedPartitions(topic kafkaapi.TopicDescription, sizes map[int32]int64) []risk.Partition {
-	replicas := map[int32][]int32{}
-	for _, p := range topic.Partitions {
-		replicas[p.Partition] = p.Replicas
-	}
+	replicas := replicasOf(topic)
 
 	var partitions []risk.Partition
 	for _, id := range slices.Sorted(maps.Keys(sizes)) {

@@ -55,8 +55,8 @@ func (f *Facts) TopicConfigs(ctx context.Context, c *TopicConfigs) (topic descri
 	inheritance, down := f.BrokersOf(ctx, topic.configs, all)
 	inheritance.Planned, inheritance.Others = c.edit(), c.earlier.edits(entity.Name)
 	inheritance.Down = down
-	inheritance.Own = risk.Layers{risk.TopicLevel: inheritance.Own}.After(c.assumed())[risk.TopicLevel]
-	inheritance = inheritance.Before(c.earlier.written.reaching(entity.Name))
+	inheritance = inheritance.After(c.assumed()).Before(c.earlier.written.reaching(entity.Name))
+	inheritance.Arrivals, inheritance.Lists = arrivals(ctx, f, c, entity.Name), replicasOf(topic.partitions)
 	topic.hidesDefaults = len(down) == 0 && f.deniesBrokers.Load()
 
 	like := inheritance.Brokers[slices.Min(slices.Collect(maps.Keys(inheritance.Brokers)))]
@@ -84,6 +84,15 @@ func brokersOf(topic kafkaapi.TopicDescription) (all, offline []int32) {
 		}
 	}
 	return all, offline
+}
+
+// replicasOf returns the replicas of each partition.
+func replicasOf(topic kafkaapi.TopicDescription) map[int32][]int32 {
+	replicas := make(map[int32][]int32, len(topic.Partitions))
+	for _, p := range topic.Partitions {
+		replicas[p.Partition] = p.Replicas
+	}
+	return replicas
 }
 
 // brokerLayers has the values that topics inherit from one broker.

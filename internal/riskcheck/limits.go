@@ -11,11 +11,12 @@ import (
 
 // judgeLimits reads the facts that lower limits on records need, and returns their findings.
 func judgeLimits(ctx context.Context, f *Facts, limits risk.RecordLimits) []risk.Finding {
+	topics, only := []string{limits.Topic}, limits.Partitions()
 	switch {
 	case limits.NeedsSizes():
-		return limits.Findings(f.Producers(ctx, limits, sizedWrites(ctx, f, []string{limits.Topic})[limits.Topic]))
+		return limits.Findings(f.Producers(ctx, limits, sizedWrites(ctx, f, topics, only...)[limits.Topic]))
 	case limits.NeedsWrites():
-		return limits.Findings(f.Producers(ctx, limits, f.Writes(ctx, []string{limits.Topic})[limits.Topic]))
+		return limits.Findings(f.Producers(ctx, limits, f.Writes(ctx, topics, only...)[limits.Topic]))
 	default:
 		return nil
 	}

@@ -20,7 +20,7 @@ func judgeLoss(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
 
 	var records risk.Records
 	if loss.NeedsRecords() {
-		records = f.Records(ctx, loss.Topic)
+		records = f.Records(ctx, loss.Topic, loss.Partitions()...)
 	}
 
 	// Each step is needed only if the facts so far leave records in danger.
@@ -41,7 +41,7 @@ func (f *Facts) addKeptSoon(ctx context.Context, loss risk.Loss, records *risk.R
 		return
 	}
 
-	kept := f.offsets().NewerThan(ctx, loss.Topic, soon)
+	kept := f.offsets().NewerThan(ctx, loss.Topic, soon, loss.Partitions()...)
 	records.NotRead = notRead(kept.Err)
 	maxAge, _ := loss.MaxAge()
 	for i, p := range records.Partitions {
@@ -58,7 +58,7 @@ func (f *Facts) addKept(ctx context.Context, loss risk.Loss, records *risk.Recor
 		return
 	}
 
-	kept := f.offsets().NewerThan(ctx, loss.Topic, maxAge)
+	kept := f.offsets().NewerThan(ctx, loss.Topic, maxAge, loss.Partitions()...)
 	records.NotRead = notRead(kept.Err)
 	for i, p := range records.Partitions {
 		records.Partitions[i].Kept = kept.First[p.ID]
@@ -66,17 +66,33 @@ func (f *Facts) addKept(ctx context.Context, loss risk.Loss, records *risk.Recor
 }
 
 func (f *Facts) addSizes(ctx context.Context, loss risk.Loss, records *risk.Records) {
-	sizes, err := f.PartitionSizes(ctx)
+	sizes, reason := f.sizesFor(ctx, loss)
 	for i, p := range records.Partitions {
-		if size, known := sizes[loss.Topic][p.ID]; known {
+		if size, known := sizes[p.ID]; known {
 			records.Partitions[i].Bytes = size
 		} else if loss.NeedsSizes() {
-			records.NotRead = notRead(err)
+			records.NotRead = reason
 		}
 	}
 
 	// This is no step of its own, because local sizes alone would make a tiered topic look safe.
 	f.addLocal(ctx, loss, records)
+}
+
+// sizesFor returns the bytes of the partitions, and why some are missing. For a move, only their leaders are asked, so
+// that another broker which hangs costs no time.
+func (f *Facts) sizesFor(ctx context.Context, loss risk.Loss) (sizes map[int32]int64, reason string) {
+	only := loss.Partitions()
+	if len(only) == 0 {
+		all, err := f.PartitionSizes(ctx)
+		return all[loss.Topic], notRead(err)
+	}
+
+	logs, sizes := f.Logs(ctx, []string{loss.Topic}, only...)[loss.Topic], map[int32]int64{}
+	for _, log := range logs.Partitions {
+		sizes[log.Partition] = log.Bytes
+	}
+	return sizes, logs.NotRead
 }
 
 // addLocal adds the part of the records that is only in tiered storage. After an error, all records may be there.
@@ -85,7 +101,7 @@ func (f *Facts) addLocal(ctx context.Context, loss risk.Loss, records *risk.Reco
 		return
 	}
 
-	local := f.offsets().Local(ctx, loss.Topic)
+	local := f.offsets().Local(ctx, loss.Topic, loss.Partitions()...)
 	if errors.Is(local.Err, kafkaapi.ErrUnsupported) && !loss.IsTiered() {
 		return // this Kafka is older than tiered storage
 	}
@@ -99,7 +115,7 @@ func (f *Facts) addLocal(ctx context.Context, loss risk.Loss, records *risk.Reco
 	// A follower can have many more local bytes than the leader, whose offsets these are.
 	var logs risk.Logs
 	if records.HasRemote() {
-		logs = f.Logs(ctx, []string{loss.Topic})[loss.Topic]
+		logs = f.Logs(ctx, []string{loss.Topic}, loss.Partitions()...)[loss.Topic]
 	}
 	if loss.NeedsSizes() {
 		records.NotRead = cmp.Or(records.NotRead, logs.NotRead)
@@ -147,7 +163,7 @@ func (f *Facts) addRecent(ctx context.Context, loss risk.Loss, records *risk.Rec
 		return
 	}
 
-	recent := f.offsets().NewerThan(ctx, loss.Topic, risk.CommitDelay.Milliseconds())
+	recent := f.offsets().NewerThan(ctx, loss.Topic, risk.CommitDelay.Milliseconds(), loss.Partitions()...)
 	for i, p := range records.Partitions {
 		if first, known := recent.First[p.ID]; known {
 			records.Partitions[i].Recent = first

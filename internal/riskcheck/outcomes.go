@@ -19,6 +19,10 @@ func failures(change Change) (all []Change) {
 		for _, configs := range c.failures() {
 			all = append(all, &BrokerConfigs{Configs: configs, Brokers: c.Brokers, Err: c.Err})
 		}
+	case *Moves:
+		for _, configs := range (Configs{Written: c.written}).failures() {
+			all = append(all, &Moves{ByTopic: c.ByTopic, written: configs.Written})
+		}
 	}
 	return all
 }
@@ -54,7 +58,7 @@ func (w *Written) failing(level risk.Level) (failed *Written, isChanged bool) {
 		return writes
 	}
 
-	failed = &Written{ofBrokers: fail(w.ofBrokers), ofTopics: make(map[string][]risk.Written, len(w.ofTopics))}
+	failed = &Written{ofBrokers: fail(w.ofBrokers), ofTopics: make(map[string][]risk.Written, len(w.ofTopics)), moves: w.moves}
 	for topic, writes := range w.ofTopics {
 		failed.ofTopics[topic] = fail(writes)
 	}

@@ -38,6 +38,7 @@ func casesByCheck() map[string]cases {
 	all := map[string]cases{}
 	for _, some := range []map[string]cases{
 		aclCases(), credentialCases(), topicCases(), brokerCases(), partitionCases(), quotaCases(), deletionCases(), replacementCases(),
+		movedCases(),
 	} {
 		maps.Copy(all, some)
 	}

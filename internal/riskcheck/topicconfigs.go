@@ -24,6 +24,7 @@ type TopicConfigs struct {
 
 	earlier earlierChanges
 	topic   lazy.Cell[describedTopic]
+	moves   lazy.Cell[movedTopics]
 }
 
 func (c *TopicConfigs) record(f *Facts) {

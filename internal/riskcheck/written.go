@@ -4,17 +4,12 @@ package riskcheck
 
 import (
 	"context"
-	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"sync"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/lazy"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -23,6 +18,8 @@ type Written struct {
 	// ofBrokers has those of brokers and of the cluster default.
 	ofBrokers []risk.Written
 	ofTopics  map[string][]risk.Written
+	// moves has the moves that it has begun, by topic. One that fails stays, because the next apply makes it.
+	moves map[string][]risk.Move
 }
 
 // reaching returns the writes that may reach a topic.
@@ -48,8 +45,7 @@ func (w *Written) ResetKeys(entity kafkaapi.Entity) (keys []string) {
 
 // writeRecord is the one record of the values that an apply has replaced.
 type writeRecord struct {
-	// turns lets one broker or any number of topics judge and record a write.
-	turns lazy.Cell[*semaphore.Weighted]
+	turns turns
 
 	mu  sync.Mutex
 	all Written
@@ -58,15 +54,11 @@ type writeRecord struct {
 // BeginWrite records a write of configs unless passes rejects it. replaced has the present values of the entity. Of two
 // writes that add up, the second waits for the verdict of the first, so that a stopped write counts for no other.
 func (a *ApplyFacts) BeginWrite(ctx context.Context, c Configs, replaced map[string]string, passes func(earlier *Written) bool) error {
-	const allTurns = math.MaxInt32
-	turns, needed := a.writes.turns.Value(func() *semaphore.Weighted { return semaphore.NewWeighted(allTurns) }), int64(1)
-	if c.Entity.Type == kafkaapi.EntityBroker {
-		needed = allTurns
+	end, err := a.writes.turns.take(ctx, c.Entity)
+	if err != nil {
+		return err
 	}
-	if err := turns.Acquire(ctx, needed); err != nil {
-		return fmt.Errorf("waiting for the risk checks of another resource: %w", err)
-	}
-	defer turns.Release(needed)
+	defer end()
 
 	if !passes(a.writes.addingUpWith(c.Entity)) {
 		return nil
@@ -84,6 +76,29 @@ func (a *ApplyFacts) BeginWrite(ctx context.Context, c Configs, replaced map[str
 		a.Start.planTopicEdit(c.Entity.Name, edit)
 	default:
 		a.Start.planBrokerEdit(edit)
+	}
+	return nil
+}
+
+// BeginMoves is BeginWrite for moves. passes may judge them.
+func (a *ApplyFacts) BeginMoves(ctx context.Context, m *Moves, passes func() bool) error {
+	entity := kafkaapi.ClusterDefault() // the moves of several topics add up with all writes, as that one does
+	if topics := slices.Collect(maps.Keys(m.ByTopic)); len(topics) == 1 {
+		entity = kafkaapi.Topic(topics[0])
+	}
+
+	end, err := a.writes.turns.take(ctx, entity)
+	if err != nil {
+		return err
+	}
+	defer end()
+
+	m.written = a.writes.addingUpWith(entity)
+	for topic, moves := range m.ByTopic {
+		risk.Arrivals(m.written.moves[topic]).SetOrigins(moves)
+	}
+	if passes() {
+		a.writes.addMoves(m.ByTopic)
 	}
 	return nil
 }
@@ -135,6 +150,21 @@ func (r *writeRecord) change(entity kafkaapi.Entity, change func([]risk.Written)
 	r.all.ofTopics[entity.Name] = change(slices.Clone(r.all.ofTopics[entity.Name]))
 }
 
+func (r *writeRecord) addMoves(byTopic map[string][]risk.Move) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.all.moves == nil {
+		r.all.moves = map[string][]risk.Move{}
+	}
+	for topic, moves := range byTopic {
+		for _, move := range moves {
+			move.HasBegun = true
+			r.all.moves[topic] = append(r.all.moves[topic], move)
+		}
+	}
+}
+
 // addingUpWith returns the writes so far that add up with one of an entity. Read the cluster afterwards, or a write can
 // count as ended although the reading does not show it.
 func (r *writeRecord) addingUpWith(entity kafkaapi.Entity) *Written {
@@ -142,7 +172,11 @@ func (r *writeRecord) addingUpWith(entity kafkaapi.Entity) *Written {
 	defer r.mu.Unlock()
 
 	if entity.Type == kafkaapi.EntityBroker {
-		return &Written{r.all.ofBrokers, maps.Clone(r.all.ofTopics)}
+		return &Written{r.all.ofBrokers, maps.Clone(r.all.ofTopics), maps.Clone(r.all.moves)}
 	}
-	return &Written{r.all.ofBrokers, map[string][]risk.Written{entity.Name: r.all.ofTopics[entity.Name]}}
+	return &Written{
+		ofBrokers: r.all.ofBrokers,
+		ofTopics:  map[string][]risk.Written{entity.Name: r.all.ofTopics[entity.Name]},
+		moves:     map[string][]risk.Move{entity.Name: r.all.moves[entity.Name]},
+	}
 }

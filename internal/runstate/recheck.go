@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
@@ -70,6 +71,23 @@ func (r *Run) RecheckRisks(ctx context.Context, w Write) (diags diag.Diagnostics
 	return diags
 }
 
+// RecheckMoves is RecheckRisks for a change of replicas. moves may be nil. They are judged only if the changes of the
+// write have them, and unless the write stops, the checks of later writes count them as made.
+func (r *Run) RecheckMoves(ctx context.Context, w Write, moves *riskcheck.Moves) (diags diag.Diagnostics) {
+	if moves == nil {
+		return r.RecheckRisks(ctx, w)
+	}
+
+	err := r.ApplyFacts().BeginMoves(ctx, moves, func() bool {
+		diags = r.RecheckRisks(ctx, w)
+		return !diags.HasError()
+	})
+	if err != nil {
+		diags.AddError("Cannot check the planned moves", display.Capitalize(diagnostics.Explain(err, ""))+" "+cmp.Or(w.Effect, NothingWritten))
+	}
+	return diags
+}
+
 // verdict returns the error or the warning for a finding about a write, or nil. unnamed are the objects that the
 // finding has in a plan with unknown values.
 func (r *Run) verdict(w Write, f risk.Finding, unnamed []string) diag.Diagnostic {
@@ -109,7 +127,8 @@ func (r *Run) stopsWrite(w Write, f risk.Finding) string {
 	case Drift:
 		return "They were changed outside Terraform since the last refresh." + remedy
 	case ComputedMoves:
-		return "fail_on_risks stops the moves that this apply has computed. Plan again."
+		return "fail_on_risks stops the moves that this apply has computed. " + cmp.Or(w.Effect, NothingWritten) +
+			" Plan again. If that plan does not show the risk, add the topic to keep, or the broker to cordoned."
 	default:
 		return "fail_on_risks stops this write, because the plan may not have shown its effect." + remedy + " " + r.howToAccept(f)
 	}

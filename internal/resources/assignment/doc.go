@@ -24,6 +24,7 @@
 //	health.go    the check of unhealthy replicas
 //	down.go      new topics and partitions while a broker is down
 //	fewer.go     the replicas that a change deletes, and the risk of a single one
+//	moves.go     the partitions that inherit configs from other brokers, for the risk checks
 //	keyorder.go  the risk of new partitions to the order of keys
 //	cost.go      the cost of a plan: the bytes to copy, and the time that this takes
 //

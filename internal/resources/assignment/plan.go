@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -27,6 +28,8 @@ type operation struct {
 	declared declaration
 	configs  topicConfigs
 	diags    diag.Diagnostics
+	// moves has the partitions that a plan gives the values of other brokers, or is nil.
+	moves *riskcheck.Moves
 }
 
 // newOperation returns known = false while a value that decides on replicas is unknown.
@@ -38,9 +41,16 @@ func (p *Part) newOperation(ctx context.Context, change Change) (o operation, kn
 
 // Plan returns the planned fields, and errors and warnings about the change.
 func (p *Part) Plan(ctx context.Context, change Change) (Fields, diag.Diagnostics) {
+	planned, moves, diags := p.PlanBeforeConfigs(ctx, change)
+	return planned, append(diags, p.CheckMoves(ctx, moves)...)
+}
+
+// PlanBeforeConfigs is Plan for a resource that writes the configs of the topic before it moves replicas. It must plan
+// those configs next, and then pass the moves to CheckMoves.
+func (p *Part) PlanBeforeConfigs(ctx context.Context, change Change) (Fields, *riskcheck.Moves, diag.Diagnostics) {
 	plan, known := p.newOperation(ctx, change)
 	if plan.diags.HasError() {
-		return change.Planned, plan.diags
+		return change.Planned, nil, plan.diags
 	}
 	if change.Topic != "" && change.Config.Declares() {
 		plan.diags.Append(p.run.Claim(runstate.AssignmentKey(change.Topic), change.Owner)...)
@@ -67,7 +77,7 @@ func (p *Part) Plan(ctx context.Context, change Change) (Fields, diag.Diagnostic
 		(change.State.ReplicationFactor.IsNull() || !plan.Planned.ReplicationFactor.Equal(change.State.ReplicationFactor)) {
 		plan.Planned.ReplicationFactor = declared
 	}
-	return plan.Planned, p.besideBalance(change, plan.diags)
+	return plan.Planned, plan.moves, p.besideBalance(change, plan.diags)
 }
 
 // hasReplicas reports whether state has the topic's replicas. State that another provider wrote has
@@ -209,6 +219,7 @@ func (p *operation) check(ctx context.Context, s snapshot, wanted, before placem
 	p.checkRunningMoves(c)
 	p.warnOfOverfills(c)
 	p.claimGains(c.held, wanted)
+	p.moves = p.movesOf(ctx, c)
 	p.warnOfMinInSync(ctx, c)
 	p.warnOfNewPartitions(ctx, c)
 	p.reportLastReplica(ctx, c.held, func(partition int) int { return len(wanted[partition]) })

@@ -16,13 +16,26 @@ func (a *applying) takesOver(ctx context.Context) bool {
 	return a.State == nil && !a.diags.HasError() && a.run.RechecksCreates() && !a.run.HasCreated(ctx, a.Topic)
 }
 
-// recheck runs the risk checks of the plan on the change that a create is about to make.
+// recheck runs the risk checks of the plan on the change that a create is about to make. It records the moves of each
+// change for the checks of later writes.
 func (a *applying) recheck(ctx context.Context, c comparison) {
-	if !a.takesOver(ctx) {
+	if a.diags.HasError() {
 		return
 	}
 
+	write, moves := runstate.Write{Kind: runstate.Takeover, Effect: a.effect()}, a.movesOf(ctx, c)
+	if a.takesOver(ctx) {
+		write.Changes = a.takenOver(ctx, c, moves)
+	}
+	a.diags.Append(a.run.RecheckMoves(ctx, write, moves)...)
+}
+
+// takenOver returns the changes of a create for the risk checks. moves may be nil.
+func (a *applying) takenOver(ctx context.Context, c comparison, moves *riskcheck.Moves) []riskcheck.Change {
 	changes := a.growth(len(c.target), len(c.wanted))
+	if moves != nil {
+		changes = append(changes, moves)
+	}
 	if !a.skips(checkMinInSync) {
 		changes = append(changes, a.minInSyncChange(ctx, c))
 	}
@@ -32,7 +45,7 @@ func (a *applying) recheck(ctx context.Context, c comparison) {
 	if change, applies := a.lastReplica(c.held, func(partition int) int { return len(c.wanted[partition]) }); applies {
 		changes = append(changes, change)
 	}
-	a.diags.Append(a.run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Takeover, Changes: changes})...)
+	return changes
 }
 
 // warnOfRaisedMinimum warns if a partition gets fewer replicas than a min.insync.replicas of this apply. A plan with

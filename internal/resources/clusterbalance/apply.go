@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -45,8 +46,9 @@ type applying struct {
 	doubts doubts
 	// reviewed is the finding of the last reading, if the apply has succeeded.
 	reviewed *reviewed
-	// copied are the bytes of the moves so far.
+	// copied are the bytes of the moves so far, and moved has their topics.
 	copied int64
+	moved  map[string]bool
 	// keepsRacks: a round has left all partitions on as many racks, so the plan may not have announced fewer.
 	keepsRacks bool
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
@@ -175,8 +177,18 @@ func (a *applying) demotions(w *work) *work {
 // ones, so fail_on_risks holds for them as well.
 func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
 	a.run.ApplyFacts().Expire() // earlier rounds have changed them
-	moves := runstate.Write{Kind: runstate.ComputedMoves, Changes: w.risks(ctx)}
-	return append(a.run.CheckDisks(w.diskCopies()), a.run.RecheckRisks(ctx, moves)...)
+	moves := w.movedPartitions(ctx)
+	write := runstate.Write{Kind: runstate.ComputedMoves, Changes: w.risks(ctx, moves), Effect: a.effect()}
+	return append(a.run.CheckDisks(w.diskCopies()), a.run.RecheckMoves(ctx, write, moves)...)
+}
+
+// effect says in a sentence what the earlier rounds have moved.
+func (a *applying) effect() string {
+	if len(a.moved) == 0 {
+		return "The balance has moved nothing."
+	}
+	return fmt.Sprintf("The balance has moved partitions of %s, and copied %s.",
+		display.TopicList(slices.Sorted(maps.Keys(a.moved))), display.Bytes(a.copied))
 }
 
 // move makes the moves of a round, and then waits for those of other tools.
@@ -193,6 +205,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 	for p := range w.moves {
 		if begun[p.id()] {
 			a.copied += max(p.size, 0) * int64(len(w.copies(p)))
+			a.moved[p.topic.Name] = true
 		}
 	}
 

@@ -41,7 +41,7 @@ func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.
 	facts.limit = b.text(g, e.creates, isRefreshed)
 	diags := diag.Diagnostics{w.summary(facts)}
 	diags.Append(r.run.CheckDisks(w.diskCopies())...)
-	for _, change := range w.risks(ctx) {
+	for _, change := range w.risks(ctx, w.movedPartitions(ctx)) {
 		diags.Append(r.run.CheckRisks(ctx, change)...)
 	}
 	return diags
@@ -123,8 +123,28 @@ func impossible(err error) diag.Diagnostic {
 		display.Sentence(display.Capitalize(err.Error()))+" List fewer brokers in brokers_to_empty and cordoned, or add a broker.")
 }
 
-// risks returns the change of each topic that gets a copy, for the risk checks.
-func (w *work) risks(ctx context.Context) (changes []riskcheck.Change) {
+// movedPartitions returns the partitions that inherit the configs of other brokers, or nil if there are none.
+func (w *work) movedPartitions(ctx context.Context) *riskcheck.Moves {
+	byTopic, request := map[string][]risk.Move{}, runstate.PlanToken(ctx)
+	for p := range w.partitions {
+		for _, move := range risk.MovesOf(p.Partition, p.Leader, p.target, w.moves[p], p.InSyncReplicas) {
+			move.Request, move.OfBalance = request, true
+			byTopic[p.topic.Name] = append(byTopic[p.topic.Name], move)
+		}
+	}
+
+	if len(byTopic) == 0 {
+		return nil
+	}
+	return &riskcheck.Moves{ByTopic: byTopic}
+}
+
+// risks returns the moves, which may be nil, and the change of each topic that gets a copy, for the risk checks.
+func (w *work) risks(ctx context.Context, moves *riskcheck.Moves) (changes []riskcheck.Change) {
+	if moves != nil {
+		changes = append(changes, moves) // first, because its check asks all brokers at the same time
+	}
+
 	for _, t := range w.topics {
 		copied := slices.DeleteFunc(slices.Clone(t.partitions), func(p *partition) bool { return len(w.copies(p)) == 0 })
 		if len(copied) == 0 {

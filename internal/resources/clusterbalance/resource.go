@@ -140,7 +140,9 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 }
 
 func (r *Resource) newApplying(plan model, e earlier, b bound) *applying {
-	return &applying{run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), earlier: e, bound: b}
+	return &applying{
+		run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), earlier: e, bound: b, moved: map[string]bool{},
+	}
 }
 
 // Update balances the cluster. After an error, state keeps the former goal and says that work is pending.

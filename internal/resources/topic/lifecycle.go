@@ -264,7 +264,7 @@ func (r *Resource) planUpdate(
 		return replicas.Planned, request.Plan.Fields, diags
 	}
 
-	planned, more := r.replicas.Plan(ctx, replicas)
+	planned, moves, more := r.replicas.PlanBeforeConfigs(ctx, replicas)
 	diags.Append(more...)
 	if !diags.HasError() {
 		diags.Append(r.validateNewFactor(ctx, replicas)...)
@@ -276,6 +276,9 @@ func (r *Resource) planUpdate(
 	}
 	values, more := r.configs.PlanUpdate(ctx, request)
 	diags.Append(more...)
+	if !runstate.IsInvalid(more) {
+		diags.Append(r.replicas.CheckMoves(ctx, moves)...)
+	}
 	return planned, values.Fields, diags
 }
 

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+)
+
+// Loss returns what the moves let Kafka delete. A follower counts like a leader, because it can lead at any time.
+func (m Moved) Loss() Loss {
+	loss := Loss{Topic: m.Topic, isTiered: configset.IsTrue(m.Own[remoteStorage]), whyUnknown: m.whyUnknown()}
+	for _, r := range m.routes() {
+		judge := func(edits []Edit) []Effect { return r.change(edits).Effects(DataLoss) }
+
+		for edits, effect := range added(r.Inheritance, r.To, judge, Effect.isWithin) {
+			isUnreported := strings.Contains(effect.Difference, Unknown) && !slices.ContainsFunc(edits, Edit.setsUnknown)
+			if !r.counts(edits) || isUnreported {
+				continue
+			}
+
+			found := cause{Effect: effect, brokers: []int32{r.To}, others: placesOf(withoutMove(edits))}
+			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.Effect == effect && o.others == found.others && o.brokers[0] == r.To })
+			if i < 0 {
+				i, loss.causes = len(loss.causes), append(loss.causes, found)
+			}
+			loss.causes[i].partitions = union(loss.causes[i].partitions, r.partitions())
+			loss.wayOut.add(r, edits, effect.Difference)
+		}
+	}
+	return loss
+}
+
+// RecordLimits returns the limits that are lower at a new first replica.
+func (m Moved) RecordLimits() RecordLimits {
+	limits := RecordLimits{Topic: m.Topic}
+	for _, r := range m.leaderRoutes() {
+		judge := func(edits []Edit) []loweredLimit { return r.change(edits).loweredLimits() }
+
+		for edits, found := range added(r.Inheritance, r.To, judge, loweredLimit.isWithin) {
+			if r.counts(edits) {
+				limits.wayOut.add(r, edits, found.difference)
+				found.difference = r.explained(found.difference, edits)
+				same := limits.add(found)
+				same.partitions = union(same.partitions, r.partitions())
+			}
+		}
+	}
+	return limits
+}
+
+// Outage judges the values of a new first replica that stop producers whichever records they write. capped is that of
+// Replication.
+func (m Moved) Outage(capped bool) (findings []Finding) {
+	var remedy wayOut
+	byObject := map[string][]Effect{}
+	report := func(object string, r routed, edits []Edit, effect Effect) {
+		if r.counts(edits) && effect.isHarm() {
+			remedy.add(r, edits, effect.Difference)
+			effect.Difference = r.explained(effect.Difference, edits)
+			byObject[object] = append(byObject[object], effect)
+		}
+	}
+
+	for _, r := range m.leaderRoutes() {
+		floors := func(edits []Edit) []Effect { return r.change(edits).withoutMinimum().Effects(Outage) }
+		for edits, effect := range added(r.Inheritance, r.To, floors, Effect.isSame) {
+			// The resource of a broker or of the default reports such a value for all topics.
+			if configs := withoutMove(edits); len(configs) == 0 || lowestLevel(configs) == TopicLevel {
+				report(m.Topic, r, edits, effect)
+			}
+		}
+
+		minimum := func(edits []Edit) []Effect { return r.minimumChange(edits, capped).Effects(Outage) }
+		for edits, effect := range added(r.Inheritance, r.To, minimum, Effect.isSame) {
+			object, configs := m.Topic, withoutMove(edits)
+			if len(configs) == 1 && configs[0].Level == DefaultLevel && slices.ContainsFunc(minimum(configs), effect.isSame) {
+				object = "broker/default" // only an apply gets here, and its plan had this ID
+			}
+			report(object, r, edits, effect)
+		}
+	}
+
+	for _, object := range slices.Sorted(maps.Keys(byObject)) {
+		finding := interruptions(Outage, object, fmt.Sprintf("topic %q", m.Topic), byObject[object])[0]
+		finding.Detail += remedy.line()
+		findings = append(findings, finding)
+	}
+	return findings
+}
+
+func (m Moved) leaderRoutes() []routed {
+	return slices.DeleteFunc(m.routes(), func(r routed) bool { return !r.Leads })
+}
+
+// minimumChange returns the change of min.insync.replicas with the replicas after the moves.
+func (r routed) minimumChange(edits []Edit, capped bool) ConfigChange {
+	change := r.view(r.Origin, edits, []string{MinInSync}, false)
+	change.Replication.Capped = capped
+	for _, m := range r.moves {
+		if m.Replicas > 0 {
+			count := ReplicaCount{Topic: r.Topic, Partition: m.Partition, Replicas: m.Replicas, InSync: m.InSync, Leader: m.To}
+			change.Replication.Partitions = append(change.Replication.Partitions, count)
+		}
+	}
+	return change
+}
+
+// explained adds the broker and the other edits to the changed values of a move.
+func (r routed) explained(difference string, edits []Edit) string {
+	text := difference + " (" + valuesOf(r.To, r.partitions()) + ")"
+	if places := placesOf(withoutMove(edits)); places != "" {
+		text += ", with the planned change of " + places
+	}
+	return text
+}
+
+// valuesOf says that partitions move to a broker.
+func valuesOf(broker int32, partitions []int32) string {
+	if len(partitions) == 1 {
+		return fmt.Sprintf("partition %d gets the values of broker %d", partitions[0], broker)
+	}
+	return fmt.Sprintf("partitions %s get the values of broker %d", display.SomeIDs(partitions), broker)
+}
+
+// wayOut has the remedy for harmful moves. Its zero value has none.
+type wayOut struct {
+	// keys are the broker configs that differ.
+	keys      []string
+	ofBalance bool
+}
+
+// add notes the configs of a harm in which the brokers of a route differ. After a move has begun, it is too late for that.
+func (w *wayOut) add(r routed, edits []Edit, difference string) {
+	for _, key := range movedKeys {
+		differs := r.value(r.Origin, key, edits) != r.value(r.Origin, key, withoutMove(edits))
+		if differs && !r.HasBegun && strings.Contains(difference, key) {
+			w.keys, w.ofBalance = union(w.keys, []string{BrokerKey(key)}), w.ofBalance || r.OfBalance
+		}
+	}
+}
+
+// line begins with a line break, or is empty.
+func (w *wayOut) line() string {
+	if len(w.keys) == 0 {
+		return ""
+	}
+
+	otherwise := "choose another broker"
+	if w.ofBalance {
+		otherwise = "use keep or cordoned"
+	}
+	return fmt.Sprintf("\nThe brokers differ in %s. Give the topic or that broker the present value in an earlier apply, or %s.",
+		display.AllNames(w.keys), otherwise)
+}
+
+// MoveFindings joins the losses of all topics of a change as DefaultFindings does. One note of each kind stands for all.
+func MoveFindings(ofTopics []Finding) []Finding {
+	findings, noted := sortedLosses(ofTopics)
+	for _, summary := range slices.Sorted(maps.Keys(noted)) {
+		note := noted[summary][0]
+		if len(noted[summary]) > 1 {
+			note.Detail += appliesTo(noted[summary])
+		}
+		findings = append(findings, note)
+	}
+	return findings
+}
+
+// MovesNotRead returns the note for moves whose configs could not be read.
+func MovesNotRead(topics []string, reason string) Finding {
+	question := fmt.Sprintf("whether the moved partitions of %s inherit harmful configs from their new brokers", display.TopicList(topics))
+	return NotChecked(DataLoss, topics[0], question, reason).AsNote()
+}
+
+// union returns the items of both lists, sorted and without duplicates.
+func union[T int32 | string](a, b []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}

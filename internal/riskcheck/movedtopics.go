@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// movedTopics has the results of MovedTopics.
+type movedTopics struct {
+	topics map[string]risk.Moved
+	// unread has the error of each topic of which some moves cannot be judged.
+	unread map[string]error
+}
+
+// MovedTopics returns the topics whose moves can change a config, with the values at their brokers. planned is the edit to
+// judge, and assumed counts as made before it. Moves between brokers that are and stay equal need no request for their topic.
+func (f *Facts) MovedTopics(ctx context.Context, moves map[string][]risk.Move, planned, assumed risk.Edit, earlier earlierChanges) movedTopics {
+	moves = withoutMoves(moves, func(m risk.Move) bool { return !planned.Reaches(m.To) })
+	moves = withoutMoves(moves, staysEqual(f.brokersOfMoves(ctx, moves), editedBrokers(planned, earlier)))
+	names := f.withoutCreated(ctx, slices.Sorted(maps.Keys(moves)))
+
+	// All topics are read at the same time, so that they share their requests.
+	topics, errs := make([]risk.Moved, len(names)), make([]error, len(names))
+	var reading sync.WaitGroup
+	for i, name := range names {
+		reading.Go(func() { topics[i], errs[i] = f.movedTopic(ctx, kafkaapi.Topic(name), moves[name]) })
+	}
+	reading.Wait()
+
+	found := movedTopics{topics: map[string]risk.Moved{}, unread: map[string]error{}}
+	for i, name := range names {
+		if errs[i] != nil && !errors.Is(errs[i], kafkaapi.ErrUnknownTopic) {
+			found.unread[name] = errs[i]
+		}
+
+		topic := topics[i]
+		topic.Planned, topic.Others = planned, earlier.edits(name)
+		topic.Inheritance = topic.After(assumed).Before(earlier.written.reaching(name))
+		found.topics[name] = topic
+	}
+	return found
+}
+
+// movedTopic returns a topic with the moves whose values can be read. The error says why others are missing.
+func (f *Facts) movedTopic(ctx context.Context, entity kafkaapi.Entity, moves []risk.Move) (topic risk.Moved, err error) {
+	options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.LayerKeys()}
+	described := f.kafka.DescribeConfigs(ctx, []kafkaapi.Entity{entity}, options)[0]
+	if described.Err != nil {
+		return topic, described.Err
+	}
+
+	base := layersOf(described)
+	topic.Inheritance = risk.Inheritance{Topic: entity.Name, Dialect: f.ConfigDialect(), Own: base[risk.TopicLevel], Brokers: map[int32]risk.Layers{}}
+
+	var missing []int32
+	for _, id := range brokersOfRoutes(moves) {
+		if broker := f.layersAt(ctx, entity, base, id); broker.Err == nil {
+			topic.Brokers[id] = broker.Layers
+		} else {
+			missing, err = append(missing, id), cmp.Or(err, broker.Err)
+		}
+	}
+
+	isMissing := func(id int32) bool { return slices.Contains(missing, id) }
+	topic.Moves = slices.DeleteFunc(slices.Clone(moves), func(m risk.Move) bool { return slices.ContainsFunc(m.Brokers(), isMissing) })
+	return topic, err
+}
+
+func brokersOfRoutes(moves []risk.Move) (ids []int32) {
+	for _, move := range moves {
+		ids = append(ids, move.Brokers()...)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// brokersOfMoves asks all brokers at the same time, so that those which hang cost one timeout.
+func (f *Facts) brokersOfMoves(ctx context.Context, moves map[string][]risk.Move) map[int32]brokerLayers {
+	topicAt := map[int32]kafkaapi.Entity{}
+	for topic, some := range moves {
+		for _, id := range brokersOfRoutes(some) {
+			topicAt[id] = kafkaapi.Topic(topic)
+		}
+	}
+
+	var mu sync.Mutex
+	var reading sync.WaitGroup
+	found := make(map[int32]brokerLayers, len(topicAt))
+	for id, topic := range topicAt {
+		reading.Go(func() {
+			layers := f.sharedLayers(ctx, topic, id)
+			mu.Lock()
+			defer mu.Unlock()
+			found[id] = layers
+		})
+	}
+	reading.Wait()
+	return found
+}
+
+// editedBrokers returns the brokers whose own values for topics the plan or the apply changes.
+func editedBrokers(planned risk.Edit, earlier earlierChanges) (ids []int32) {
+	edits := append(slices.Clone(earlier.ofBrokers), planned)
+	for _, write := range earlier.written.ofBrokers {
+		edits = append(edits, write.Edit)
+	}
+
+	for _, e := range edits {
+		if e.Level == risk.BrokerLevel && e.ConcernsMoves() {
+			ids = append(ids, e.Broker)
+		}
+	}
+	return ids
+}
+
+// staysEqual returns a function that reports whether the brokers of a move are known to give each topic the same values.
+// A broker that has described a topic in its place may have left some out.
+func staysEqual(brokers map[int32]brokerLayers, edited []int32) func(risk.Move) bool {
+	// like has, for each broker that is known and not edited, one that stands for all with its values.
+	like := map[int32]int32{}
+	for id, broker := range brokers {
+		if broker.Err != nil || broker.OfTopic || slices.Contains(edited, id) {
+			continue
+		}
+
+		first := id
+		for other, standsFor := range like {
+			if other == standsFor && broker.InheritsAlike(brokers[other].Layers) {
+				first = other
+			}
+		}
+		like[id] = first
+	}
+
+	return func(m risk.Move) bool {
+		return !slices.ContainsFunc(m.Brokers(), func(id int32) bool {
+			standsFor, isKnown := like[id]
+			return !isKnown || standsFor != like[m.To]
+		})
+	}
+}
+
+// withoutMoves returns a copy without the moves that match, and without the topics that have none left.
+func withoutMoves(moves map[string][]risk.Move, matches func(risk.Move) bool) map[string][]risk.Move {
+	left := map[string][]risk.Move{}
+	for topic, some := range moves {
+		for _, move := range some {
+			if !matches(move) {
+				left[topic] = append(left[topic], move)
+			}
+		}
+	}
+	return left
+}
