@@ -36,7 +36,7 @@ func (a *ApplyFacts) Recent() *Facts {
 	defer a.mu.Unlock()
 
 	if now := time.Now(); !now.Before(a.expires) {
-		a.recent = &Facts{kafka: a.Start.kafka, settings: a.Start.settings, changes: a.Start.changes}
+		a.recent = &Facts{kafka: a.Start.kafka, settings: a.Start.settings, changes: a.Start.changes, isRecent: true}
 		a.expires = now.Add(maxFactAge)
 	}
 	return a.recent

@@ -21,6 +21,7 @@
 //	movedtopics.go    the values that topics inherit from the brokers of their moves
 //	alltopics.go      the names, configs and partitions of all topics
 //	records.go        offsets and sizes; loss.go reads as many facts as a loss of records needs
+//	keptoffsets.go    the offsets that the checks of an apply share
 //	writes.go         the latest records; limits.go adds the facts that a limit on records needs
 //	groups.go         consumer groups; applications.go finds Kafka Streams and Kafka Connect among them
 //	index.go          the sizes of partitions, for the checks of a smaller index

@@ -17,6 +17,8 @@ type Facts struct {
 	// kafka is nil while the cluster's address is unknown. No reader is called then.
 	kafka    cluster
 	settings Settings
+	// isRecent says that these are the short-lived facts of ApplyFacts.Recent.
+	isRecent bool
 
 	changes      *plannedChanges
 	replacements plannedReplacements
@@ -37,6 +39,8 @@ type Facts struct {
 	writes       knownTopics[risk.Writes]
 	logReader    lazy.Cell[topicReader[kafkaapi.TopicLogs]]
 	logs         knownTopics[risk.Logs]
+	markers      lazy.Map[selection, markers]
+	producers    lazy.Map[selection, producers]
 	quotas       lazy.Cell[allQuotas]
 
 	// deniesBrokers says that the principal may not describe the configs of brokers.

@@ -42,7 +42,8 @@ type fakeCluster struct {
 
 	// errs has the requests that fail, and sent all that the checks have made.
 	errs map[request]error
-	sent sync.Map
+	mu   sync.Mutex
+	sent map[request]int
 }
 
 type fakeBroker struct {
@@ -80,6 +81,7 @@ func newCluster() *fakeCluster {
 		topics:   map[string]*fakeTopic{},
 		quotas:   allQuotas{},
 		errs:     map[request]error{},
+		sent:     map[request]int{},
 		settings: Settings{IsDiscarded: func(request string) bool { return request == "discarded" }},
 	}
 }
@@ -91,8 +93,17 @@ func deniedFor[S ~string](subject S) error {
 
 // send records a request, and returns its error.
 func (c *fakeCluster) send(r request) error {
-	c.sent.Store(r, true)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sent[r]++
 	return c.errs[r]
+}
+
+// count returns how often the checks have made a request.
+func (c *fakeCluster) count(r request) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.sent[r]
 }
 
 func (c *fakeCluster) ACLDialect() kafkaapi.ACLDialect { return c.dialect }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -31,18 +32,27 @@ func sizedWrites(ctx context.Context, f *Facts, topics []string, only ...int32) 
 	return found
 }
 
+// producers has the producers that a leader remembers.
+type producers struct {
+	byPartition map[int32][]kafkaapi.Producer
+	err         error
+}
+
 // Producers returns the writes of a topic with the producers of the partitions in which its limits need them.
 func (f *Facts) Producers(ctx context.Context, limits risk.RecordLimits, writes risk.Writes) risk.Writes {
 	writes.Partitions = slices.Clone(writes.Partitions)
 	for leader, ids := range limits.NeedProducers(writes) {
-		found, err := f.kafka.Producers(ctx, leader, limits.Topic, ids)
+		found := f.producers.Of(selectionOf(limits.Topic, ids)).Value(func() producers {
+			byPartition, err := f.kafka.Producers(ctx, leader, limits.Topic, ids)
+			return producers{byPartition, err}
+		})
 		for i, p := range writes.Partitions {
 			if p.Leader != leader {
 				continue
 			}
 
-			writes.Partitions[i].ProducersNotRead = err != nil // most principals of plans lack READ, and the doubt stays a note
-			for _, producer := range found[p.ID] {
+			writes.Partitions[i].ProducersNotRead = found.err != nil // most principals of plans lack READ, and the doubt stays a note
+			for _, producer := range found.byPartition[p.ID] {
 				writes.Partitions[i].Producers = append(writes.Partitions[i].Producers, risk.Producer(producer))
 			}
 		}

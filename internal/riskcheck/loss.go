@@ -145,16 +145,25 @@ func (f *Facts) addMarkers(ctx context.Context, loss risk.Loss, records *risk.Re
 		return
 	}
 
-	topic := f.kafka.DescribeTopics(ctx, []string{loss.Topic})[0]
-	asked := slices.DeleteFunc(slices.Clone(topic.Partitions), func(p kafkaapi.PartitionDescription) bool {
-		return !slices.Contains(ids, p.Partition)
+	found := f.markers.Of(selectionOf(loss.Topic, ids)).Value(func() markers {
+		topic := f.kafka.DescribeTopics(ctx, []string{loss.Topic})[0]
+		asked := slices.DeleteFunc(slices.Clone(topic.Partitions), func(p kafkaapi.PartitionDescription) bool {
+			return !slices.Contains(ids, p.Partition)
+		})
+		ends, err := f.kafka.EndsWithMarker(ctx, loss.Topic, asked)
+		return markers{ends, cmp.Or(err, topic.Err)}
 	})
-	ends, err := f.kafka.EndsWithMarker(ctx, loss.Topic, asked)
 
-	records.MarkersNotRead = err != nil || topic.Err != nil
+	records.MarkersNotRead = found.err != nil
 	for i, p := range records.Partitions {
-		records.Partitions[i].EndsWithMarker = ends[p.ID]
+		records.Partitions[i].EndsWithMarker = found.ends[p.ID]
 	}
+}
+
+// markers says which partitions end with the marker of a transaction.
+type markers struct {
+	ends map[int32]bool
+	err  error
 }
 
 // addRecent ignores an error, after which no group counts as keeping up.

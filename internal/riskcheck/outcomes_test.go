@@ -4,6 +4,7 @@ package riskcheck
 
 import (
 	"testing"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
@@ -48,5 +49,25 @@ func TestCopyIsJudgedWithAnApprovedMinimumInProgress(t *testing.T) {
 	for _, raise := range []Configs{setTopic("orders", "min.insync.replicas=3").Configs, setDefault("min.insync.replicas=3").Configs} {
 		a := applyTo(t, given{topic("orders", "")}).begins(raise, "")
 		want{harm("outage:orders", "will fail during the copy")}.check(t, Check(t.Context(), a.Recent(), a.cluster.planned(copyOf(2))))
+	}
+}
+
+// A broker that hangs would otherwise cost its timeout once for each outcome.
+func TestOutcomesShareTheirReadings(t *testing.T) {
+	marked := records(10, 2*day).then(1, time.Second).ofBytes(60_000)
+	marked.endsWithMarker = true
+	g := given{topic("orders", "", marked), groups(consumer("app", "orders").at("orders", 10))}
+
+	for _, change := range []string{"retention.ms=1", "retention.ms=86400000", "max.message.bytes=100000"} {
+		alone := applyTo(t, g)
+		beside := applyTo(t, g).begins(setDefault("log.roll.ms=86400000").Configs, "").begins(setBroker(1, "log.roll.ms=86400000").Configs, "")
+		alone.judgeTopic("orders", change)
+		beside.judgeTopic("orders", change)
+
+		for _, r := range []request{readOffsets, readOffsetsByTime, readPartitions, readProducers} {
+			if once, now := alone.cluster.count(r), beside.cluster.count(r); now != once {
+				t.Errorf("%s: %d readings of the %s beside two writes in progress, and %d without them", change, now, r, once)
+			}
+		}
 	}
 }

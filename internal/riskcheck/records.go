@@ -52,7 +52,12 @@ func notRead(err error) string {
 }
 
 func (f *Facts) offsets() offsetReader {
-	return f.offsetReader.Value(f.kafka.NewOffsetReader)
+	return f.offsetReader.Value(func() offsetReader {
+		if f.isRecent {
+			return &keptOffsets{reader: f.kafka.NewOffsetReader()}
+		}
+		return f.kafka.NewOffsetReader()
+	})
 }
 
 // partitionSizes has the results of PartitionSizes.

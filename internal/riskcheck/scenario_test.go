@@ -84,7 +84,7 @@ func (s scenario) run(t *testing.T, c check) {
 	}
 
 	for _, r := range s.unsent {
-		if _, isSent := cluster.sent.Load(r); isSent {
+		if cluster.count(r) > 0 {
 			t.Errorf("The check has read the %s", r)
 		}
 	}
