@@ -40,3 +40,17 @@ func TestUnknownReplicationFactorOfAnUpdateGetsANote(t *testing.T) {
 	h.Provider["fail_on_risks"] = []string{"outage"}
 	h.Plan(r, config.With("replication_factor", acctest.Unknown)).Diagnostics.OneWarning(t).Expect(t, "keeps enough replicas")
 }
+
+func TestUnknownBrokersOfAnUpdateGetANote(t *testing.T) {
+	h := acctest.NewHarness(t, own.Cluster(t))
+	config := values{"topic": h.Cluster.AssignedTopic(t, []int32{1, 2})}
+	r := h.Create(topicAssignment, config.With("replication_factor", 2))
+
+	for _, name := range []string{"outage", "data_loss"} {
+		h.Provider["fail_on_risks"] = []string{name}
+		for attribute, value := range (values{"assignment": values{"0": acctest.Unknown}, "placement": values{"brokers": acctest.Unknown}}) {
+			note := h.Plan(r, config.With(attribute, value)).Diagnostics.OneWarning(t)
+			note.Expect(t, "during a copy", "inherit harmful configs", attribute+" is not known")
+		}
+	}
+}

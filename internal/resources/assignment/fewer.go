@@ -5,7 +5,6 @@ package assignment
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -13,7 +12,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
@@ -77,13 +75,6 @@ func (p *operation) lastReplica(held placement.Assignment, wanted func(partition
 func (p *operation) reportUnknownLastReplica(ctx context.Context) {
 	if p.Creates || p.Topic == "" || !p.run.ChecksRisks() {
 		return
-	}
-
-	// The apply judges a create, but not an update. No stored fact proves a harm, so this is a note.
-	if p.hasReplicas() && p.Config.ReplicationFactor.IsUnknown() && slices.Contains(p.run.Risks.FailOn, risk.Outage) {
-		unknown := risk.NotChecked(risk.Outage, p.Topic, fmt.Sprintf("whether topic %q keeps enough replicas", p.Topic),
-			"replication_factor is not known until the apply. Set it to a value that is known at plan.")
-		p.diags.Append(p.run.Report(unknown.AsNote())...)
 	}
 
 	lists := p.Config.Assignment.Elements()

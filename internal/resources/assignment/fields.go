@@ -33,6 +33,7 @@ const (
 	attrPartitions        = "partitions"
 	attrReplicationFactor = "replication_factor"
 	attrPlacement         = "placement"
+	attrSkipChecks        = "skip_checks"
 )
 
 // brokerDefault is the replication_factor that means "not declared". Configurations of other
@@ -82,7 +83,7 @@ func Attributes() map[string]schema.Attribute {
 				"partitions have different numbers of replicas.",
 		},
 		attrPlacement: placementAttribute(),
-		"skip_checks": schema.SetAttribute{
+		attrSkipChecks: schema.SetAttribute{
 			ElementType: types.StringType,
 			Optional:    true,
 			Validators:  []validator.Set{setvalidator.NoNullValues(), setvalidator.ValueStringsAre(stringvalidator.OneOf(checkNames...))},
@@ -268,7 +269,7 @@ type declaration struct {
 // declaration reads a configuration. known is false while a value that decides on replicas is
 // unknown.
 func (f Fields) declaration(ctx context.Context) (d declaration, known bool, diags diag.Diagnostics) {
-	if !shared.Known(ctx, f.Assignment, f.Partitions, f.ReplicationFactor, f.Placement, f.SkipChecks) {
+	if f.firstUnknown(ctx) != "" {
 		return d, false, nil
 	}
 	d.assignment = assignmentOf(f.Assignment)
@@ -286,6 +287,17 @@ func (f Fields) declaration(ctx context.Context) (d declaration, known bool, dia
 	d.brokers = p.Brokers
 	d.racks = placement.RackMode(p.Racks.ValueString())
 	return d, true, diags
+}
+
+// firstUnknown returns the name of an attribute that decides on replicas and has an unknown part, or "".
+func (f Fields) firstUnknown(ctx context.Context) string {
+	names := []string{attrAssignment, attrPlacement, attrReplicationFactor, attrPartitions, attrSkipChecks}
+	for i, value := range []attr.Value{f.Assignment, f.Placement, f.ReplicationFactor, f.Partitions, f.SkipChecks} {
+		if !shared.Known(ctx, value) {
+			return names[i]
+		}
+	}
+	return ""
 }
 
 func int32sOf(values []attr.Value) []int32 {

@@ -4,8 +4,10 @@ package assignment
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
+	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -45,4 +47,27 @@ func (p *operation) movesOf(ctx context.Context, c comparison) *riskcheck.Moves 
 		}
 	}
 	return &riskcheck.Moves{ByTopic: map[string][]risk.Move{p.Topic: moves}}
+}
+
+// noteUnknownMoves says that no check sees the moves of an update with an unknown value. The apply judges a create, but
+// not an update. No stored fact proves a harm, so this is a note.
+func (p *operation) noteUnknownMoves(ctx context.Context) {
+	isOfMoves := func(name risk.Name) bool {
+		return name == risk.Outage || name == risk.DataLoss || name == risk.UnreadDataLoss
+	}
+	if !p.hasReplicas() || !p.run.ChecksRisks() || !slices.ContainsFunc(p.run.Risks.FailOn, isOfMoves) || !p.Config.mayMove(*p.State) {
+		return
+	}
+
+	question := fmt.Sprintf("whether topic %q keeps enough replicas, also during a copy, "+
+		"or whether its partitions inherit harmful configs from new brokers", p.Topic)
+	reason := p.Config.firstUnknown(ctx) + " is not known until the apply. Set it to a value that is known at plan."
+	p.diags.Append(p.run.Report(risk.NotChecked(risk.Outage, p.Topic, question, reason).AsNote())...)
+}
+
+// mayMove reports whether a configuration declares other replicas for the partitions in state, or unknown ones.
+func (f Fields) mayMove(state Fields) bool {
+	differs := func(declared, stored attr.Value) bool { return !declared.IsNull() && !declared.Equal(stored) }
+	return differs(f.Assignment, state.Assignment) || differs(f.Placement, state.Placement) ||
+		differs(f.ReplicationFactor, state.ReplicationFactor) && f.ReplicationFactor.ValueInt32() != brokerDefault
 }

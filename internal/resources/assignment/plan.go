@@ -62,6 +62,7 @@ func (p *Part) PlanBeforeConfigs(ctx context.Context, change Change) (Fields, *r
 	case !known:
 		plan.setUnknown()
 		plan.reportUnknownReplicas(ctx)
+		plan.noteUnknownMoves(ctx)
 		plan.reportUnknownLastReplica(ctx)
 	case change.State != nil && change.keepsReplicas(plan.declared):
 		state := change.State
