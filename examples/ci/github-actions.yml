@@ -37,11 +37,13 @@ jobs:
       - run: terraform init -input=false
       - run: sh ci/summary.sh Plan terraform plan -input=false -json -out=kafka.tfplan
       - run: sh ci/summary.sh Changes terraform show -no-color kafka.tfplan
+      # Every reader of the repository can download the plan, with sensitive values in clear text.
       - uses: actions/upload-artifact@v7
         if: github.event_name == 'push'
         with:
           name: plan
           path: kafka.tfplan
+          retention-days: 7
 
   apply:
     needs: plan

@@ -27,7 +27,7 @@ plan:
     when: always
     expose_as: Kafka plan
     paths: [summary.txt, kafka.tfplan]
-    access: developer
+    access: developer # the plan has sensitive values in clear text
     expire_in: 1 week
 
 apply:

@@ -16,7 +16,7 @@ variable "user" {
 }
 
 variable "password" {
-  description = "Password of the user. It is in neither the plan nor the state."
+  description = "Password of the user. Pass an ephemeral value to keep it out of saved plans."
   type        = string
   ephemeral   = true
 }

@@ -12,7 +12,8 @@ resource "kafka_broker_config" "tls" {
     "listener.name.external.ssl.keystore.type"     = "PKCS12"
   }
 
-  # The password is stored in neither the plan nor the state. To write a new one, increase the version.
+  # The variable is ephemeral, so the password is in neither a saved plan nor the state.
+  # To write a new one, increase the version.
   sensitive_config_wo = {
     "listener.name.external.ssl.keystore.password" = var.keystore_password
   }

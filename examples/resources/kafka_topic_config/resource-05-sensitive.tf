@@ -1,4 +1,4 @@
-# Plans show "(sensitive value)" instead of the retention.
+# The output of a plan shows "(sensitive value)" instead of the retention.
 resource "kafka_topic_config" "audit" {
   topic = "audit"
 

@@ -3,7 +3,7 @@ variable "billing_password" {
   ephemeral = true
 }
 
-# The password is in neither the plan nor the state.
+# The variable is ephemeral, so the password is in neither a saved plan nor the state.
 resource "kafka_user_scram_credential" "billing" {
   username            = "billing"
   scram_mechanism     = "SCRAM-SHA-512"
