@@ -287,8 +287,7 @@ func reassignmentAttribute() schema.SingleNestedAttribute {
 				Validators: []validator.Int64{int64validator.AtLeast(1)},
 				MarkdownDescription: "Maximum rate at which each broker receives, and sends, the replicas that move. For example, `52428800` is " +
 					"50 MiB/s. Kafka also counts the followers that are in sync, so the rate must exceed the write rate of a broker's " +
-					"moving partitions times their followers, including the new ones. To move one of three replicas of five partitions " +
-					"that get 2 MB/s each, a leader needs more than 5 × 2 × 3 = 30 MB/s. " +
+					"moving partitions times their followers, including the new ones. " +
 					"A broker on which another tool has set a rate keeps that rate. " +
 					"Default: no throttle. Environment variable: `KAFKA_REASSIGNMENT_THROTTLE_BYTES_PER_SECOND`.",
 			},

@@ -73,7 +73,8 @@ func Attributes(noun string) map[string]schema.Attribute {
 			Optional:    true,
 			Validators:  []validator.Set{setvalidator.ValueStringsAre(shared.Glob)},
 			MarkdownDescription: "Names or patterns of configs that other tools manage. The resource ignores these configs unless it " +
-				"declares them. `*` matches any text, `?` one character, `[a-z]` one character of a range. The " +
+				"declares them. `*` matches any text, `?` one character, `[a-z]` one character of a range. " +
+				"With `[\"*\"]`, the resource manages only the configs that it declares. The " +
 				"`unmanaged_keys` of the provider apply as well. If you remove a name, the reset of that config takes " +
 				"two applies: the first only stores the shorter list. Default: none.",
 		}}
@@ -87,15 +88,16 @@ func sensitiveAttributes(noun string) map[string]schema.Attribute {
 			Optional:    true,
 			Sensitive:   true,
 			Validators:  validElements,
-			MarkdownDescription: "Like `config`, for values that plans must not show. Terraform stores them in the state. If the brokers " +
-				"hide a value, the provider cannot detect that it was changed outside Terraform. Declare each config in " +
+			MarkdownDescription: "Like `config`, for values that the output must not show. The state and a saved plan have them in clear text. " +
+				"If the brokers hide a value, the provider cannot detect that it was changed outside Terraform. Declare each config in " +
 				"only one of the maps.",
 		}, attrWriteOnly: schema.MapAttribute{
 			ElementType: types.StringType,
 			Optional:    true,
 			WriteOnly:   true,
 			Validators:  append(slices.Clone(validElements), mapvalidator.AlsoRequires(path.MatchRoot(attrVersion))),
-			MarkdownDescription: "Like `config`, for values that must not be in plans or in the state. The provider writes them when you change " +
+			MarkdownDescription: "Like `config`, for values that must not be in the state. To keep them out of a saved plan, take them from an " +
+				"ephemeral variable or resource. The provider writes them when you change " +
 				"`" + attrVersion + "`, when one of them is missing on the " + noun + ", or when you move a config here from " +
 				"another map. Terraform cannot detect other changes of the values.",
 		}, attrVersion: schema.Int64Attribute{

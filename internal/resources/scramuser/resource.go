@@ -101,11 +101,12 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 			},
 			"password": schema.StringAttribute{
 				Optional: true, Sensitive: true, Validators: []validator.String{notBlank, stringvalidator.ConflictsWith(path.MatchRoot("password_wo"))},
-				MarkdownDescription: "Password, which Terraform stores in the state. To keep it out of the state, set `password_wo` instead.",
+				MarkdownDescription: "Password, which the state and a saved plan have in clear text. To avoid that, set `password_wo` instead.",
 			},
 			"password_wo": schema.StringAttribute{
 				Optional: true, Sensitive: true, WriteOnly: true, Validators: []validator.String{notBlank},
-				MarkdownDescription: "Password, which is in neither the plan nor the state. To write a new one, also change `password_wo_version`.",
+				MarkdownDescription: "Password, which is not in the state. To keep it out of a saved plan, take it from an ephemeral variable or resource. " +
+					"To write a new one, also change `password_wo_version`.",
 			},
 			"password_wo_version": schema.StringAttribute{
 				Optional:            true,
