@@ -92,9 +92,13 @@ install: have-go ## Install the provider where terraform init finds it, and into
 	  'Optional: with this variable, plan and apply always use the latest build.'
 	@echo 'export TF_CLI_CONFIG_FILE="$(INSTALLED_TFRC)"'
 
+# One build that stays, of any version, keeps Terraform from asking the Registry.
 .PHONY: uninstall
+uninstall: installed_version := *
 uninstall: have-go ## Remove the installed provider, so that terraform init asks the Registry again
 	rm -rf $(installed) "$(gobin)/$(binary)"
+	@printf '%s\n' >&2 'In each configuration, delete the block of kafka-layout/kafka from .terraform.lock.hcl, and run terraform init.' \
+	  'If you have set the TF_CLI_CONFIG_FILE that make install prints, unset it first.'
 
 .PHONY: fmt
 fmt: have-go $(EMPTY_TFRC) ## Format Go files, and Terraform files in examples/
