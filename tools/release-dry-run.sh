@@ -31,6 +31,7 @@ GPG_FINGERPRINT=$(gpg --list-keys --with-colons | awk -F: '$1 == "fpr" { print $
 export GPG_FINGERPRINT
 
 goreleaser check
-goreleaser release --config - --snapshot --clean --skip=publish <<< "$config"
+# By default, GoReleaser stops itself after an hour, and all platforms can need that long.
+goreleaser release --config - --snapshot --clean --timeout 2h --skip=publish <<< "$config"
 
 tools/check-release.sh

@@ -30,7 +30,8 @@ jobs:
         with:
           gpg_private_key: ${{ secrets.GPG_PRIVATE_KEY }}
           passphrase: ${{ secrets.GPG_PASSPHRASE }}
-      - run: go tool -modfile=tools/goreleaser/go.mod goreleaser release --clean
+      # By default, GoReleaser stops itself after an hour.
+      - run: go tool -modfile=tools/goreleaser/go.mod goreleaser release --clean --timeout 2h
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
           GPG_FINGERPRINT: ${{ steps.gpg.outputs.fingerprint }}
