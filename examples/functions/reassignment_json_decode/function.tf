@@ -35,7 +35,8 @@ check "log_dirs" {
     error_message = <<-EOT
       The log_dirs of these partitions have no effect: ${join(", ", local.with_log_dirs)}.
       Terraform moves replicas between brokers, but not between the disks of a broker.
-      If the directories matter, run kafka-reassign-partitions.sh --execute with this JSON after the apply.
+      If the directories matter, save this JSON as FILE, and run this after the apply:
+      kafka-reassign-partitions.sh --bootstrap-server HOST:PORT --execute --reassignment-json-file FILE
     EOT
   }
 }
