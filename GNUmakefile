@@ -97,8 +97,8 @@ install: have-go ## Install the provider where terraform init finds it, and into
 uninstall: installed_version := *
 uninstall: have-go ## Remove the installed provider, so that terraform init asks the Registry again
 	rm -rf $(installed) "$(gobin)/$(binary)"
-	@printf '%s\n' >&2 'In each configuration, delete the block of kafka-layout/kafka from .terraform.lock.hcl, and run terraform init.' \
-	  'If you have set the TF_CLI_CONFIG_FILE that make install prints, unset it first.'
+	@printf '%s\n' >&2 'In each configuration, delete .terraform/providers and the block of kafka-layout/kafka in .terraform.lock.hcl.' \
+	  'If you have set the TF_CLI_CONFIG_FILE that make install prints, unset it. Then run terraform init.'
 
 .PHONY: fmt
 fmt: have-go $(EMPTY_TFRC) ## Format Go files, and Terraform files in examples/
