@@ -12,10 +12,14 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // guideTopic is the topic of both pages.
 const guideTopic = "orders"
+
+// producerTool is the Java class with which the README writes records.
+const producerTool = "org.apache.kafka.tools.ProducerPerformance"
 
 // The guide "Get started" shows the output of Terraform.
 func TestAccGuide_getStarted(t *testing.T) {
@@ -23,7 +27,8 @@ func TestAccGuide_getStarted(t *testing.T) {
 	if len(configurations) != 1 || len(outputs) != 3 {
 		t.Fatalf("the guide has %d configurations and %d outputs; this test plays 1 and 3", len(configurations), len(outputs))
 	}
-	h, w := guideWorkspace(t, 3)
+	h, w := guideWorkspace(t)
+	h.Cluster.CreateTopicOn(t, guideTopic, slices.Repeat([][]int32{{1}}, 3)...)
 
 	w.Write("main.tf", configurations[0])
 	w.Run("apply", "-auto-approve").Succeeds()
@@ -49,20 +54,40 @@ func TestAccGuide_readme(t *testing.T) {
 	if len(configurations) != 2 || len(outputs) != 2 {
 		t.Fatalf("the README has %d configurations and %d outputs; the tests play 2 and 2", len(configurations), len(outputs))
 	}
-	h, w := guideWorkspace(t, 6)
-	h.Cluster.Produce(t, guideTopic, 6, 1<<20)
-	h.ChangeConfigs(acctest.Topic(guideTopic), acctest.Change{"segment.bytes": "1048576"})
+	h, w := guideWorkspace(t)
+	deleteAfterwards(t, h, guideTopic)
+	runReadmeTool(t, h, "kafka-topics.sh", "org.apache.kafka.tools.TopicCommand")
+	h.Cluster.WaitTopic(t, guideTopic, 1)
+	runReadmeTool(t, h, producerTool, producerTool)
 
 	w.Write("main.tf", strings.Join(configurations, "\n"))
 	expectExcerpt(t, w.Run("apply", "-auto-approve").Succeeds().Text(), outputs[0])
 	h.ExpectConfigs(acctest.Topic(guideTopic), map[string]string{"max.message.bytes": "2097152"})
 }
 
-// guideWorkspace creates the topic on broker 1, and returns a workspace that finds the brokers in its environment.
-func guideWorkspace(t *testing.T, partitions int) (*acctest.Harness, *cli.Workspace) {
+// runReadmeTool runs the Java class of a Kafka tool with the arguments that follow its name in the README.
+func runReadmeTool(t *testing.T, h *acctest.Harness, name, class string) {
+	t.Helper()
+	page := strings.NewReplacer("\\\n", "", `"$KAFKA_BOOTSTRAP_SERVERS"`, h.Cluster.BootstrapServers()[0]).Replace(pageText(t, "README.md"))
+	_, arguments, found := strings.Cut(page, name+" ")
+	if !found {
+		t.Fatalf("the README does not run %s", name)
+	}
+	arguments, _, _ = strings.Cut(arguments, "\n")
+
+	cmd, err := testbed.ToolCommand(t.Context(), class, strings.Fields(arguments)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if output, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s %s: %v\n%s", name, arguments, err, output)
+	}
+}
+
+// guideWorkspace returns a workspace that finds the brokers in its environment.
+func guideWorkspace(t *testing.T) (*acctest.Harness, *cli.Workspace) {
 	t.Helper()
 	h := newCluster(t, guideTopic)
-	h.Cluster.CreateTopicOn(t, guideTopic, slices.Repeat([][]int32{{1}}, partitions)...)
 
 	w := cli.New(t)
 	w.FailOnRisks()
