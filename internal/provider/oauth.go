@@ -63,7 +63,7 @@ func (s saslBlock) tokens(tls tlsBlock, diags *diag.Diagnostics) kafkaapi.TokenS
 		if strings.ContainsFunc(token.text(), unicode.IsSpace) {
 			diags.Append(token.invalid(errors.New("a token has no white space; use trimspace() to remove a trailing line break")))
 		}
-		return credentials.FixedToken{Value: token.text(), Extensions: extensions}
+		return kafkaapi.Token{Value: token.text(), Extensions: extensions}
 	case file.isSet():
 		return credentials.FileTokens{File: parse(file, nil, credentials.OpenTokenFile, diags), Extensions: extensions}
 	case !oauth.value("token_url").isSet():

@@ -47,12 +47,12 @@ func TestOAuthLifetimeMayHaveAFraction(t *testing.T) {
 	}
 }
 
-func TestOAuthFixedTokenIsNotSentAfterItsEnd(t *testing.T) {
-	for payload, isExpired := range map[string]bool{`{"exp": 1}`: true, `{"exp": 99999999999}`: false, `{}`: false, "opaque": false} {
-		value := "e30." + base64.RawURLEncoding.EncodeToString([]byte(payload)) + ".canary"
-		token, err := tokensOf(t, `"token": %q`, value).Token(t.Context())
-		if isExpired != strings.Contains(fmt.Sprint(err), "expired at 1970") || isExpired == (token.Value == value) {
-			t.Errorf("%s: %v, %v", payload, token, err)
+// Brokers allow for clocks that differ, and the clock of this machine may be wrong.
+func TestOAuthTokensOfTheUserAreSentAfterTheirEnd(t *testing.T) {
+	expired := "e30." + base64.RawURLEncoding.EncodeToString([]byte(`{"exp": 1}`)) + ".canary"
+	for attribute, value := range map[string]string{"token": expired, "token_file": fileWith(t, expired)} {
+		if token, err := tokensOf(t, `%q: %q`, attribute, value).Token(t.Context()); err != nil || token.Value != expired {
+			t.Errorf("%s: %v, %v", attribute, token, err)
 		}
 	}
 }

@@ -10,7 +10,7 @@
 //	files.go        paths with ~, and files with a token that another program renews
 //	kerberos.go     checks of the Kerberos files
 //	ticketcache.go  the lengths in a ticket cache
-//	oauth.go        tokens for OAUTHBEARER: fixed, from a file or from a token endpoint
+//	oauth.go        tokens for OAUTHBEARER: from a token endpoint or a file
 //	mskiam.go       tokens for IAM on Amazon MSK
 //	renewal.go      when tokens and AWS credentials are renewed, and how long they are used
 //	proxy.go        connections through the proxy in ALL_PROXY

@@ -60,19 +60,6 @@ func (f *TokenFile) current() string {
 	return *f.last.Load()
 }
 
-// unexpired is like current, but returns an error for a token that has expired.
-func (f *TokenFile) unexpired(name, setting string) (string, error) {
-	reason := "the file has no newer one"
-	if err := f.reload(); err != nil {
-		reason = err.Error()
-	}
-	token := *f.last.Load()
-	if err := (expiring{name, setting, "Check the program that renews the file in {}."}).check(token, reason); err != nil {
-		return "", err
-	}
-	return token, nil
-}
-
 func (f *TokenFile) reload() error {
 	content, err := readFile(f.path)
 	token := strings.TrimSpace(strings.TrimPrefix(string(content), byteOrderMark))

@@ -23,28 +23,15 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
-// FixedToken is a source with one token.
-type FixedToken kafkaapi.Token
-
-// Token returns the token until it expires.
-func (f FixedToken) Token(context.Context) (kafkaapi.Token, error) {
-	fixed := expiring{"the token", "sasl.oauthbearer.token", "Set {} to a token that is valid until the apply ends."}
-	if err := fixed.check(f.Value, "the provider cannot renew a fixed token"); err != nil {
-		return kafkaapi.Token{}, err
-	}
-	return kafkaapi.Token(f), nil
-}
-
 // FileTokens is a source that reads the token from a file for each login.
 type FileTokens struct {
 	File       *TokenFile
 	Extensions map[string]string
 }
 
-// Token returns the token in the file, unless it has expired.
+// Token returns the token in the file.
 func (f FileTokens) Token(context.Context) (kafkaapi.Token, error) {
-	token, err := f.File.unexpired("the token", "sasl.oauthbearer.token_file")
-	return kafkaapi.Token{Value: token, Extensions: f.Extensions}, err
+	return kafkaapi.Token{Value: f.File.current(), Extensions: f.Extensions}, nil
 }
 
 // ClientCredentials has the settings of OAuth's client credentials grant (RFC 6749, section 4.4).
@@ -143,11 +130,7 @@ func (c *clientCredentials) Token(ctx context.Context) (kafkaapi.Token, error) {
 // request asks the token endpoint for a token. The renewer makes one call at a time.
 func (c *clientCredentials) request(ctx context.Context) (lease[string], error) {
 	if c.assertion != nil {
-		assertion, err := c.assertion.unexpired("the client assertion", "sasl.oauthbearer.client_assertion_file")
-		if err != nil {
-			return lease[string]{}, err
-		}
-		c.config.EndpointParams.Set("client_assertion", assertion)
+		c.config.EndpointParams.Set("client_assertion", c.assertion.current())
 	}
 
 	token, err := c.config.Token(context.WithValue(ctx, oauth2.HTTPClient, c.client))
@@ -184,12 +167,18 @@ func (c *clientCredentials) explain(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
+	expiry := ""
+	if end := kafkaapi.TokenExpiry(c.config.EndpointParams.Get("client_assertion")); hasPassed(end) {
+		expiry = "; the client assertion " + expiredAt(end)
+	}
+
 	var failed *oauth2.RetrieveError
 	if !errors.As(err, &failed) || failed.Response == nil {
-		return fmt.Errorf("the token endpoint %s: %w", c.config.TokenURL, redactedError{err, c.redact})
+		return fmt.Errorf("the token endpoint %s: %w%s", c.config.TokenURL, redactedError{err, c.redact}, expiry)
 	}
-	reason := c.redact(describe(failed))
-	if isTemporary(failed) {
+	reason := c.redact(describe(failed)) + expiry
+	// The rejection of an expired assertion says nothing against the token that it was exchanged for in time.
+	if isTemporary(failed) || expiry != "" && c.renewer.held.Load().isValid() {
 		return fmt.Errorf("the token endpoint %s failed: %s", c.config.TokenURL, reason)
 	}
 	if hasOuterSpace(c.config.ClientSecret) {

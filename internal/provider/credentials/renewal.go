@@ -66,9 +66,16 @@ type renewer[T any] struct {
 	expiring
 	// fetch requests a new lease. An error that wraps kafkaapi.ErrAuthentication is a rejection.
 	fetch func(context.Context) (lease[T], error)
-	// turn has an element during a request, so that concurrent logins share its result.
+	// turn has an element during a request. The logins that wait for it share its result, which is in last.
 	turn chan struct{}
+	last atomic.Pointer[renewal[T]]
 	held atomic.Pointer[lease[T]]
+}
+
+// renewal is the result of one request.
+type renewal[T any] struct {
+	value T
+	err   error
 }
 
 func newRenewer[T any](e expiring, fetch func(context.Context) (lease[T], error)) *renewer[T] {
@@ -112,20 +119,31 @@ func (r *renewer[T]) get(ctx context.Context) (T, error) {
 	return r.renew(ctx) // the lease has ended during the wait, and the issuer may only be slow
 }
 
-// renew returns the value of a new lease, or of the one that another login has just got.
-func (r *renewer[T]) renew(ctx context.Context) (T, error) {
-	var none T
+// renew returns the result of a new request, or of the one that another login has just made.
+func (r *renewer[T]) renew(ctx context.Context) (value T, err error) {
+	before := r.last.Load()
 	select {
 	case r.turn <- struct{}{}:
 		defer func() { <-r.turn }()
 	case <-ctx.Done():
-		return none, r.explain(context.Cause(ctx))
+		return value, r.explain(context.Cause(ctx))
 	}
-	held := r.held.Load()
-	if held.isFresh() {
+	if held := r.held.Load(); held.isFresh() {
 		return held.value, nil
 	}
+	if last := r.last.Load(); last != before {
+		return last.value, last.err
+	}
 
+	// If this login is cancelled or runs out of time, the next one makes its own request.
+	if value, err = r.request(ctx); err == nil || ctx.Err() == nil {
+		r.last.Store(&renewal[T]{value, err})
+	}
+	return value, err
+}
+
+// request fetches a new lease and holds it. After a failure, it decides whether the former one stays in use.
+func (r *renewer[T]) request(ctx context.Context) (none T, _ error) {
 	next, err := r.fetch(ctx)
 	switch {
 	case err != nil:
@@ -137,7 +155,7 @@ func (r *renewer[T]) renew(ctx context.Context) (T, error) {
 		return next.value, nil
 	}
 
-	if held.isValid() {
+	if held := r.held.Load(); held.isValid() {
 		kept := held.postponed()
 		if errors.Is(err, kafkaapi.ErrAuthentication) {
 			kept.renew, kept.mustRenew = held.renew, true
@@ -174,15 +192,11 @@ type expiring struct {
 func (e expiring) expired(at time.Time, reason string) *kafkaapi.Fault {
 	return &kafkaapi.Fault{
 		Kind: "no access token", Setting: e.setting, Fix: e.fix,
-		Found: fmt.Sprintf("%s expired at %s (the clock of this machine says %s), and %s",
-			e.name, at.UTC().Format(time.RFC3339), wallClock().UTC().Format(time.RFC3339), reason),
+		Found: fmt.Sprintf("%s %s, and %s", e.name, expiredAt(at), reason),
 	}
 }
 
-// check returns an error if the token is a JWT that has expired.
-func (e expiring) check(token, reason string) error {
-	if end := kafkaapi.TokenExpiry(token); hasPassed(end) {
-		return e.expired(end, reason)
-	}
-	return nil
+// expiredAt returns the words for an end that has passed. They show the clock, because it may be wrong.
+func expiredAt(end time.Time) string {
+	return fmt.Sprintf("expired at %s (the clock of this machine says %s)", end.UTC().Format(time.RFC3339), wallClock().UTC().Format(time.RFC3339))
 }

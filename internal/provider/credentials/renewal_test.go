@@ -297,24 +297,133 @@ func TestRenewalDoesNotKeepATokenOfUnknownLifetime(t *testing.T) {
 	})
 }
 
-func TestExpiredTokensAreNotSent(t *testing.T) {
+func TestExpiredTokenOfTheEndpointIsNotSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		token := jwt(time.Minute)
-		file := tokenFile(t, token)
-		fromFile := FileTokens{File: file}
-		expectToken(t, fromFile, token)
 		repeating := (&memoryEndpoint{respond: grants(token, 0)}).source(t, nil)
 		expectToken(t, repeating, token)
 
 		time.Sleep(time.Minute)
-		expectNoToken(t, fromFile, false, "expired at 2000-01-01T00:01:00Z", "no newer one")
 		expectNoToken(t, repeating, false, "expired at 2000-01-01T00:01:00Z")
-		expectNoToken(t, (&memoryEndpoint{respond: grants("t", 100)}).source(t, file), false, "the client assertion expired")
+	})
+}
 
-		writeFile(t, file.path, "")
-		expectNoToken(t, fromFile, false, "expired", "the file is empty")
-		writeFile(t, file.path, "renewed")
-		expectToken(t, fromFile, "renewed")
+// An issuer may allow for clocks that differ (RFC 7523, section 3).
+func TestIssuerJudgesAnExpiredAssertion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const expiry = "the client assertion expired at 1999-12-31T23:59:00Z (the clock of this machine says 2000-01-01T00:00:00Z)"
+		assertion := tokenFile(t, jwt(-time.Minute))
+		endpoint := &memoryEndpoint{respond: responds(http.StatusUnauthorized, `{"error": "invalid_client"}`)}
+		s := endpoint.source(t, assertion)
+		expectNoToken(t, s, true, "invalid_client", expiry)
+
+		endpoint.respond = func(*http.Request) (*http.Response, error) { return nil, io.EOF }
+		expectNoToken(t, s, false, "EOF", expiry)
+
+		endpoint.respond = grants("first", 100)
+		expectToken(t, s, "first")
+	})
+}
+
+// The assertion of a CI job can end long before the token that it was exchanged for.
+func TestTokenOutlastsItsAssertion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		endpoint := &memoryEndpoint{respond: grants("first", 3600)}
+		s := endpoint.source(t, tokenFile(t, jwt(5*time.Minute)))
+		expectToken(t, s, "first")
+
+		endpoint.respond = responds(http.StatusUnauthorized, `{"error": "invalid_client"}`)
+		time.Sleep(59 * time.Minute)
+		expectToken(t, s, "first")
+		time.Sleep(time.Minute)
+		expectNoToken(t, s, true, "invalid_client", "the client assertion expired at 2000-01-01T00:05:00Z")
+	})
+}
+
+// slowly responds after a second.
+func slowly(respond responder) responder {
+	return func(r *http.Request) (*http.Response, error) {
+		select {
+		case <-time.After(time.Second):
+			return respond(r)
+		case <-r.Context().Done():
+			return nil, r.Context().Err()
+		}
+	}
+}
+
+// together runs a login eight times at once.
+func together(login func()) {
+	var logins sync.WaitGroup
+	for range 8 {
+		logins.Go(login)
+	}
+	logins.Wait()
+}
+
+func TestLoginsShareOneRequestForAToken(t *testing.T) {
+	for want, respond := range map[string]responder{
+		"short-lived":    grants("short-lived", -1),
+		"503":            responds(http.StatusServiceUnavailable, ""),
+		"invalid_client": responds(http.StatusUnauthorized, `{"error": "invalid_client"}`),
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			endpoint := &memoryEndpoint{respond: slowly(respond)}
+			s := endpoint.source(t, nil)
+			for round := range int32(2) {
+				together(func() {
+					if token, err := logIn(t, s); !strings.Contains(fmt.Sprint(token, err), want) {
+						t.Errorf("got %q, %v, want %s", token, err, want)
+					}
+				})
+				if got := endpoint.requests.Load(); got != round+1 {
+					t.Errorf("%s: %d requests in %d rounds of logins", want, got, round+1)
+				}
+			}
+		})
+	}
+}
+
+// A credential_process can return cached credentials that are already due for renewal.
+func TestLoginsShareOneRequestForAWSCredentials(t *testing.T) {
+	for _, failure := range []error{nil, syscall.ECONNREFUSED} {
+		synctest.Test(t, func(t *testing.T) {
+			var requests atomic.Int32
+			provider := renewedAWS(aws.CredentialsProviderFunc(func(context.Context) (aws.Credentials, error) {
+				requests.Add(1)
+				time.Sleep(time.Second)
+				return aws.Credentials{AccessKeyID: keyID, CanExpire: true, Expires: time.Now().Add(awsRenewalWindow - time.Minute)}, failure
+			}))
+			for round := range int32(2) {
+				together(func() {
+					if got, err := provider.Retrieve(t.Context()); !errors.Is(err, failure) || err == nil && got.AccessKeyID != keyID {
+						t.Errorf("got the key %q and %v, want the error %v", got.AccessKeyID, err, failure)
+					}
+				})
+				if got := requests.Load(); got != round+1 {
+					t.Errorf("with the error %v: %d requests in %d rounds of logins", failure, got, round+1)
+				}
+			}
+		})
+	}
+}
+
+func TestCancelledLoginDoesNotFailTheOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := (&memoryEndpoint{respond: slowly(grants("first", 100))}).source(t, nil)
+		ctx, cancel := context.WithCancel(t.Context())
+		var logins sync.WaitGroup
+		logins.Go(func() {
+			if _, err := s.Token(ctx); !errors.Is(err, context.Canceled) {
+				t.Errorf("the cancelled login got %v", err)
+			}
+		})
+		synctest.Wait()
+		logins.Go(func() { together(func() { expectToken(t, s, "first") }) })
+		synctest.Wait()
+
+		cancel()
+		logins.Wait()
 	})
 }
 
