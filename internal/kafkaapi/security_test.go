@@ -32,6 +32,7 @@ func TestListenersWithTLSAndSASL(t *testing.T) {
 	t.Run("accepted", func(t *testing.T) { acceptedLogins(t, d) })
 	t.Run("rejected", func(t *testing.T) { rejectedLogins(t, d) })
 	t.Run("one attempt", func(t *testing.T) { oneAttempt(t, d) })
+	t.Run("token that has just expired", func(t *testing.T) { tokenHasJustExpired(t, d) })
 	t.Run("authentication hangs", func(t *testing.T) { authenticationHangs(t, d) })
 	t.Run("advertised", func(t *testing.T) { advertisedOutOfReach(t, d) })
 	t.Run("Kerberos", func(t *testing.T) { kerberosLogins(t, d) })
@@ -304,6 +305,17 @@ func rejectedLogins(t *testing.T, d *listeners.Environment) {
 		})
 	}
 	log.hides(t)
+}
+
+// Kafka allows for clocks that differ by 30 seconds. It accepts such a token, and then ends the session at once.
+func tokenHasJustExpired(t *testing.T, d *listeners.Environment) {
+	token := issueToken(t, d, oauth.Claims{Lifetime: -2 * time.Second})
+	_, err := newTestClient(t, Options{BootstrapServers: d.Servers(t, listeners.SASL), SASL: bearer(token)}).Cluster(testContext(t))
+
+	got := instants.ReplaceAllString(errText(err), "TIME")
+	if !strings.Contains(got, "expired at TIME, while the clock of this machine says TIME") || strings.Contains(got, token) {
+		t.Errorf("got %s", got)
+	}
 }
 
 // noTokens returns later than the timeout.

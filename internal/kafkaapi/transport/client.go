@@ -69,6 +69,8 @@ type Client struct {
 	versions atomic.Pointer[map[int16]sarama.ApiVersionsResponseKey]
 	// origin is that of the last new connection.
 	origin atomic.Pointer[origin]
+	// token is the last one with which a new connection has logged in.
+	token atomic.Pointer[string]
 
 	mu sync.Mutex
 	// pools has the connections by address.

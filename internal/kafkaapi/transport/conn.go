@@ -65,11 +65,15 @@ func (c *Client) open(ctx context.Context, address string) (*conn, error) {
 	if err = cn.start(ctx, c.opts.SASL); err == nil {
 		c.features.Store(&cn.features)
 		c.versions.Store(&cn.versions)
+		if cn.login != nil {
+			c.token.Store(new(cn.login.token))
+		}
 		return cn, nil
 	}
 
 	cn.close()
-	if cn.socket.isLoggingIn() {
+	// Kafka accepts a token that has just expired, because clocks differ, and closes the connection at the next request.
+	if cn.socket.isLoggingIn() || IsClosed(err) && cn.login.expiry() != "" {
 		return nil, c.finalRejection(address, c.explainSASL(ctx, cn, err))
 	}
 	return nil, c.explainFirstRequest(ctx, address, handshake, err)

@@ -54,7 +54,7 @@ func (c *Client) explainSASL(ctx context.Context, cn *conn, err error) error {
 	case l.Kerberos != nil && cn.socket.err == nil && !errors.Is(err, errNoResponse):
 		return l.explainKerberos(err)
 	}
-	return c.explainLogin(err)
+	return c.explainLogin(l, err)
 }
 
 // tokenChallenge matches the JSON with which a broker rejects a token.
@@ -86,7 +86,7 @@ func (c *Client) explainRenewal(ctx context.Context, cn *conn, err error) error 
 	message, isRejection := cn.login.brokerMessage(err)
 	switch {
 	case isRejection && (cn.login.Tokens != nil || cn.login.Kerberos != nil):
-		return fmt.Errorf("%w: %s", errNotRenewed, message)
+		return fmt.Errorf("%w: %s%s", errNotRenewed, message, cn.login.expiry())
 	case errors.Is(explained, ErrAuthentication) || ctx.Err() != nil:
 		return c.finalRejection(cn.address, explained)
 	}
@@ -104,17 +104,36 @@ func (c *Client) explainHandshake(ctx context.Context, address string, err error
 }
 
 // explainLogin explains why there was no response during the authentication.
-func (c *Client) explainLogin(err error) error {
-	s := c.opts.SASL
+func (c *Client) explainLogin(l *login, err error) error {
+	expiry := l.expiry()
 	switch {
 	case errors.Is(err, errNoResponse):
-		return fault("timed out", err, "the authentication with %s took longer than %s", s.name(), c.opts.RequestTimeout).fix(settingTimeout, "Raise {} if the brokers are only slow.")
+		return fault("timed out", err, "the authentication with %s took longer than %s%s", l.name(), c.opts.RequestTimeout, expiry).
+			fix(settingTimeout, "Raise {} if the brokers are only slow.")
 	case IsClosed(err):
 		// Since version 1.0, Kafka sends an error if it rejects credentials.
-		return fault("connection closed", nil, "the connection was closed during the authentication with %s", s.name()).
-			fix("", "If the error persists, check the credentials and the log of the broker.")
+		closed := fault("connection closed", nil, "the connection was closed during the authentication with %s%s", l.name(), expiry)
+		if expiry != "" {
+			return closed.fix(l.credential())
+		}
+		return closed.fix("", "If the error persists, check the credentials and the log of the broker.")
 	}
 	return err
+}
+
+// expiry returns the end of an error if the token of the login has expired, and is empty otherwise.
+func (l *login) expiry() string {
+	if l == nil {
+		return ""
+	}
+	if end, now := TokenExpiry(l.token), time.Now(); !end.IsZero() && now.After(end) {
+		return "; the token " + expiredAt(end, now)
+	}
+	return ""
+}
+
+func expiredAt(end, now time.Time) string {
+	return fmt.Sprintf("expired at %s, while the clock of this machine says %s", clock(end), clock(now))
 }
 
 // explainToken explains why there is no token to send.
@@ -294,7 +313,7 @@ func describeToken(token string) string {
 	case !begins.IsZero() && now.Before(begins):
 		return fmt.Sprintf("%s, and valid from %s only, while the clock of this machine says %s", text, clock(begins), clock(now))
 	case !ends.IsZero() && now.After(ends):
-		return fmt.Sprintf("%s, and expired at %s, while the clock of this machine says %s", text, clock(ends), clock(now))
+		return text + ", and " + expiredAt(ends, now)
 	case !ends.IsZero():
 		return fmt.Sprintf("%s, valid until %s", text, clock(ends))
 	}

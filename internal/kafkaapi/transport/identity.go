@@ -54,7 +54,7 @@ func (c *Client) Identity(ctx context.Context) Identity {
 	}
 
 	if s := c.opts.SASL; s != nil {
-		id.Names, id.OutsideACLs = s.userNames(ctx), s.OutsideACLs
+		id.Names, id.OutsideACLs = c.userNames(ctx), s.OutsideACLs
 		id.Protocol, id.Mechanism = "SASL_"+id.Protocol, s.Mechanism
 	}
 	return id
@@ -70,7 +70,8 @@ func (c *Client) HasPassword(password string) bool {
 	return c.opts.SASL != nil && c.opts.SASL.Password == password
 }
 
-func (s *SASL) userNames(ctx context.Context) []string {
+func (c *Client) userNames(ctx context.Context) []string {
+	s := c.opts.SASL
 	switch {
 	case s.Kerberos != nil:
 		return s.Kerberos.userNames()
@@ -79,8 +80,11 @@ func (s *SASL) userNames(ctx context.Context) []string {
 	}
 
 	token, err := s.Tokens.Token(ctx)
-	if c, isJWT := claimsOf(token.Value); err == nil && isJWT && c.Subject != "" {
-		return []string{c.Subject, c.PreferredName, c.ClientID}
+	if last := c.token.Load(); err != nil && last != nil {
+		token.Value = *last // a session can outlast its token, as with the defaults of Kafka 3.2
+	}
+	if user, isJWT := claimsOf(token.Value); isJWT && user.Subject != "" {
+		return []string{user.Subject, user.PreferredName, user.ClientID}
 	}
 	return nil
 }

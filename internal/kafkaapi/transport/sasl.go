@@ -54,7 +54,7 @@ type Token struct {
 // Token returns t. A token that never changes is its own source.
 func (t Token) Token(context.Context) (Token, error) { return t, nil }
 
-// TokenSource returns a token that is valid now. It is called for each authentication, also
+// TokenSource returns the token to send. It is called for each authentication, also
 // concurrently. An error that wraps ErrAuthentication is final. No error may contain a secret.
 type TokenSource interface {
 	Token(ctx context.Context) (Token, error)
