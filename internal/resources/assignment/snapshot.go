@@ -91,6 +91,21 @@ func (s snapshot) restsAt(expected placement.Assignment) bool {
 	return true
 }
 
+// mayShowEndedMove reports whether a partition without a reassignment looks as it would during one: it has more replicas
+// than expected, and one of them is out of sync although its broker and its disk work.
+func (s snapshot) mayShowEndedMove(expected placement.Assignment) bool {
+	for p, partition := range s.Partitions {
+		if s.isMoving(int32(p)) || len(partition.Replicas) <= len(expected.Replicas(p)) {
+			continue
+		}
+		explained := slices.Concat(partition.InSyncReplicas, partition.OfflineReplicas)
+		if slices.ContainsFunc(s.alive(partition.Replicas), func(id int32) bool { return !slices.Contains(explained, id) }) {
+			return true
+		}
+	}
+	return false
+}
+
 // agrees reports whether two snapshots show the same replicas and reassignments.
 func (s snapshot) agrees(other snapshot) bool {
 	return s.ID == other.ID && s.replicas.Equal(other.replicas) && s.target.Equal(other.target) && len(s.Moving) == len(other.Moving)
@@ -178,6 +193,10 @@ const (
 	// first one at most.
 	confirmPause = 100 * time.Millisecond
 	confirmReads = 10
+	// maxLag is how long a broker may show a reassignment that has ended. lagReads limits the reads for a topic in
+	// which one ends after the other.
+	maxLag   = time.Second
+	lagReads = 50
 	// newTopicTimeout is how long brokers may need to show a topic that was created a moment ago.
 	newTopicTimeout = 2 * time.Second
 )
@@ -186,7 +205,7 @@ const (
 // nothing is expected.
 func readConfirmed(ctx context.Context, kafka Kafka, topic string, expected placement.Assignment) (snapshot, error) {
 	s, err := readSnapshot(ctx, kafka, topic)
-	if err != nil || s.Settled && expected == nil {
+	if err != nil || s.Settled && expected == nil && !s.mayShowEndedMove(nil) {
 		return s, err
 	}
 	return confirm(ctx, kafka, s, expected)
@@ -197,7 +216,7 @@ func readConfirmed(ctx context.Context, kafka Kafka, topic string, expected plac
 func readNew(ctx context.Context, kafka Kafka, topic string, expected placement.Assignment) (s snapshot, err error) {
 	deadline := time.Now().Add(newTopicTimeout)
 	_ = poll.Until(ctx, confirmPause, confirmPause, func() (bool, error) {
-		if s, err = readSnapshot(ctx, kafka, topic); err == nil && !s.Settled {
+		if s, err = readSnapshot(ctx, kafka, topic); err == nil && (!s.Settled || s.mayShowEndedMove(expected)) {
 			s, err = confirm(ctx, kafka, s, expected)
 		}
 		return !errors.Is(err, kafkaapi.ErrUnknownTopic) || time.Now().After(deadline), nil
@@ -207,18 +226,26 @@ func readNew(ctx context.Context, kafka Kafka, topic string, expected placement.
 
 // confirm reads again until two snapshots agree, unless the first one is as expected. Kafka removes
 // a finished reassignment from its list a few milliseconds before all brokers show the final
-// replicas. Until then the former and the new replicas look like those of a topic at rest.
+// replicas. Until then the former and the new replicas look like those of a topic at rest. A busy broker
+// takes longer, so snapshots with the signs of a move must agree for maxLag.
 func confirm(ctx context.Context, kafka Kafka, s snapshot, expected placement.Assignment) (snapshot, error) {
 	if s.hidden || s.restsAt(expected) {
 		return s, nil
 	}
-	reads := 0
+	reads, changed := 0, time.Now()
 	err := poll.UntilAfterPause(ctx, confirmPause, confirmPause, func() (bool, error) {
-		earlier := s
+		earlier, start := s, time.Now()
 		var err error
 		s, err = readSnapshot(ctx, kafka, s.Name)
 		reads++
-		return s.agrees(earlier) || s.restsAt(expected) || reads == confirmReads, err
+		if !s.agrees(earlier) {
+			changed = time.Now()
+		}
+
+		if s.mayShowEndedMove(expected) {
+			return start.Sub(changed) >= maxLag || reads >= lagReads, err
+		}
+		return s.agrees(earlier) || s.restsAt(expected) || reads >= confirmReads, err
 	})
 	return s, err
 }

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -141,4 +143,84 @@ func TestNewPartitionsKeepThePlan(t *testing.T) {
 			t.Fatalf("After %v, the plan is %v, %v; it was %v", grown, again, err, wanted)
 		}
 	})
+}
+
+// lagging is a cluster whose brokers show a former state of partition 0 until some time, and then the replicas 1 and 3.
+// It lists no reassignment. Broker 4 is down.
+type lagging struct {
+	Kafka
+	former    kafkaapi.PartitionDescription
+	until     time.Time
+	isSettled bool
+	reads     int
+}
+
+func (l *lagging) DescribeTopicStates(context.Context, []string) []kafkaapi.TopicState {
+	l.reads++
+	state := snapshotWith(placement.Assignment{{1, 3}}, nil).TopicState
+	state.Settled = l.isSettled
+	if time.Now().Before(l.until) {
+		state.Partitions[0] = l.former
+	}
+	return []kafkaapi.TopicState{state}
+}
+
+func (l *lagging) RegisteredBrokers(context.Context) ([]kafkaapi.Broker, bool, error) {
+	return []kafkaapi.Broker{{ID: 1}, {ID: 2}, {ID: 3}, {ID: 4, Fenced: true}}, true, nil
+}
+
+var duringMove = kafkaapi.PartitionDescription{Replicas: []int32{1, 3, 2}, InSyncReplicas: []int32{1, 2}}
+
+func TestReadOutlastsABrokerThatShowsAnEndedMove(t *testing.T) {
+	for name, c := range map[string]struct {
+		read      func(context.Context, Kafka, string, placement.Assignment) (snapshot, error)
+		expected  placement.Assignment
+		isSettled bool
+	}{
+		"state has the target":          {readConfirmed, placement.Assignment{{1, 3}}, false},
+		"state has the former replicas": {readConfirmed, placement.Assignment{{1, 2}}, false},
+		"plan of a create":              {readConfirmed, nil, false},
+		"plan of one of many creates":   {readConfirmed, nil, true},
+		"create":                        {readNew, placement.Assignment{{1, 3}}, false},
+		"one of many creates":           {readNew, placement.Assignment{{1, 3}}, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			kafka := &lagging{former: duringMove, until: time.Now().Add(time.Second), isSettled: c.isSettled}
+			if s, err := c.read(t.Context(), kafka, "orders", c.expected); err != nil || !s.target.Equal(placement.Assignment{{1, 3}}) {
+				t.Errorf("%s: %v, %v", name, s.target, err)
+			}
+		})
+	}
+}
+
+func TestReplicaThatStaysOutOfSyncIsBelieved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &lagging{former: duringMove, until: time.Now().Add(2 * time.Second)}
+		if s, err := readConfirmed(t.Context(), kafka, "orders", nil); err != nil || !s.target.Equal(placement.Assignment{{1, 3, 2}}) {
+			t.Errorf("%v, %v", s.target, err)
+		}
+	})
+}
+
+// Replicas that differ from those in state take a second read, and no more.
+func TestReadWithoutSignsOfAMoveDoesNotWait(t *testing.T) {
+	for name, c := range map[string]struct {
+		replicas, inSync, offline, state []int32
+		reads                            int
+	}{
+		"as in state, one is behind":    {[]int32{1, 3, 2}, []int32{1, 2}, nil, []int32{1, 3, 2}, 1},
+		"as in state, one is down":      {[]int32{1, 4}, []int32{1}, nil, []int32{1, 4}, 1},
+		"other replicas, one is behind": {[]int32{1, 3}, []int32{1}, nil, []int32{1, 2}, 2},
+		"more replicas":                 {[]int32{1, 3, 2}, []int32{1, 3, 2}, nil, []int32{1, 2}, 2},
+		"more replicas, one is down":    {[]int32{1, 4, 2}, []int32{1, 2}, nil, []int32{1, 2}, 2},
+		"more replicas, one is offline": {[]int32{1, 3, 2}, []int32{1, 2}, []int32{3}, []int32{1, 2}, 2},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			shown := kafkaapi.PartitionDescription{Replicas: c.replicas, InSyncReplicas: c.inSync, OfflineReplicas: c.offline}
+			kafka := &lagging{former: shown, until: time.Now().Add(time.Hour)}
+			if _, err := readConfirmed(t.Context(), kafka, "orders", placement.Assignment{c.state}); err != nil || kafka.reads != c.reads {
+				t.Errorf("%s: %d reads, want %d: %v", name, kafka.reads, c.reads, err)
+			}
+		})
+	}
 }

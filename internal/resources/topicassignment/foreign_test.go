@@ -67,7 +67,6 @@ func TestImportDuringAReassignment(t *testing.T) {
 	planned(t, p, acctest.Update, want)
 	mentions(t, warned(t, p.Diagnostics, "New replica assignment"), "Partitions [0] are already being moved to these replicas")
 	done := b.background(p)
-	b.follows()
 	b.release(topic)
 	(<-done).NoErrors(t)
 	b.sends(nil)

@@ -232,13 +232,6 @@ func (b bench) background(p *acctest.Plan) <-chan acctest.Diagnostics {
 	return done
 }
 
-// follows returns when an apply has passed its checks and polls the reassignments that were in progress before it.
-func (b bench) follows() {
-	b.t.Helper()
-	seen := b.rec.Count(keyList)
-	b.waitFor("apply to poll the reassignments", func() error { return b.asked(keyList, seen+5) })
-}
-
 // waits returns when an apply has submitted reassignments and reads the topic again.
 func (b bench) waits() {
 	b.t.Helper()

@@ -43,7 +43,6 @@ func TestReassignmentsContinueAfterAnInterrupt(t *testing.T) {
 	mentions(t, warned(t, again.Diagnostics, "New replica assignment"), "Partitions [0, 1] are already being moved to these replicas", "copies 2 replicas")
 	b.rec.Reset()
 	done := b.background(again)
-	b.follows()
 	b.release(topic)
 	(<-done).NoErrors(t)
 	b.sends(map[int32][]int32{2: {3, 1}, 3: {3, 1}})

@@ -200,7 +200,6 @@ func TestCreateWaitsForReassignmentsOfAnInterruptedOne(t *testing.T) {
 	mentions(t, warned(t, again.Diagnostics, "New replica assignment"), "Partitions [0] are already being moved to these replicas")
 	b.rec.Reset()
 	done = b.background(again)
-	b.follows()
 	b.release(topic)
 	(<-done).NoErrors(t)
 	b.sends(nil)
