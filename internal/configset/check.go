@@ -30,6 +30,8 @@ type Problem struct {
 	Reason string
 	// Certain: Apache Kafka rejects the config.
 	Certain bool
+	// WrongType: the value is not one of the config's type.
+	WrongType bool
 }
 
 // HasTypes reports whether the brokers describe types. They do since Kafka 2.6.
@@ -117,7 +119,7 @@ var expected = map[Type]string{
 }
 
 func wrongType(key, value string, t Type) Problem {
-	return Problem{Key: key, Reason: fmt.Sprintf("%s is %q, but must be %s", key, value, expected[t]), Certain: true}
+	return Problem{Key: key, Reason: fmt.Sprintf("%s is %q, but must be %s", key, value, expected[t]), Certain: true, WrongType: true}
 }
 
 // doubleSyntax is the grammar of Java's Double.valueOf.

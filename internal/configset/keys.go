@@ -5,6 +5,7 @@ package configset
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -208,4 +209,40 @@ func InMilliseconds(name string, known []string) (string, bool) {
 		other = counterpart(other)
 	}
 	return other, slices.Contains(known, other)
+}
+
+// Successors returns the two known configs that replace message.timestamp.difference.max.ms (KIP-937). It returns
+// false for other names, and if the brokers still know that config.
+func Successors(name string, known []string) (before, after string, ok bool) {
+	const removed = "message.timestamp.difference.max.ms"
+	if strings.TrimPrefix(name, "log.") != removed {
+		return "", "", false
+	}
+
+	for _, level := range []string{"", "log."} {
+		before, after = level+"message.timestamp.before.max.ms", level+"message.timestamp.after.max.ms"
+		if slices.Contains(known, before) && slices.Contains(known, after) && !slices.Contains(known, level+removed) {
+			return before, after, true
+		}
+	}
+	return "", "", false
+}
+
+// duration and size match numbers with the units of the provider's functions milliseconds and bytes.
+var (
+	duration = regexp.MustCompile(`^(\d+(\.\d+)? ?(ms|[smhdw]) ?)+$`)
+	size     = regexp.MustCompile(`^\d+(\.\d+)? ?(k|[KMGTP]i?)?B$`)
+)
+
+// UnitFunction returns the name of the function that converts a value with a unit to the unit of a config.
+func UnitFunction(key, value string) (string, bool) {
+	isInBytes := strings.Contains(key, ".bytes") || strings.HasSuffix(key, ".buffer.size") || slices.Contains(BrokerThrottleKeys(), key)
+
+	switch {
+	case strings.HasSuffix(key, ".ms") && duration.MatchString(value):
+		return "milliseconds", true
+	case isInBytes && size.MatchString(value):
+		return "bytes", true
+	}
+	return "", false
 }

@@ -148,6 +148,9 @@ func DidYouMean(key string, known []string) string {
 	if hint := UseMilliseconds(key, known); hint != "" {
 		return hint
 	}
+	if before, after, ok := configset.Successors(key, known); ok {
+		return fmt.Sprintf("Kafka 4.0 has split this config in two. For the same limits, set both %q and %q to its value. ", before, after)
+	}
 	if nearest, ok := configset.Nearest(key, known); ok {
 		return fmt.Sprintf("Did you mean %q? ", nearest)
 	}
@@ -163,4 +166,14 @@ func UseMilliseconds(key string, known []string) string {
 	}
 	unit, millis := configset.TimeUnit(key)
 	return fmt.Sprintf("Did you mean %q? Convert the value to milliseconds: 1 %s is %d. ", other, unit, millis)
+}
+
+// UseFunction returns the sentences for a number with a unit, such as "7d", and a blank after them. They quote the value.
+// It is empty unless a function of the provider converts the value for this key.
+func UseFunction(key, value string) string {
+	function, ok := configset.UnitFunction(key, value)
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf("Kafka accepts no units. Write the number of %s, or provider::kafka::%[1]s(%q) with Terraform 1.8 or later. ", function, value)
 }

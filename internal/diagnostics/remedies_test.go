@@ -122,3 +122,21 @@ func TestHintForATimeInAnotherUnit(t *testing.T) {
 		t.Errorf("A name without a counterpart, or a known one, gets %q", got)
 	}
 }
+
+// With only one of the successors, the limit on old or on future timestamps would be lost.
+func TestHintForTheConfigThatKafka4HasSplit(t *testing.T) {
+	const removed = "message.timestamp.difference.max.ms"
+
+	for _, level := range []string{"", "log."} {
+		before, after := level+"message.timestamp.before.max.ms", level+"message.timestamp.after.max.ms"
+		for _, key := range []string{removed, "log." + removed} {
+			got := DidYouMean(key, []string{before, after})
+			if !strings.Contains(got, `"`+before+`"`) || !strings.Contains(got, `"`+after+`"`) || strings.Contains(got, "Did you mean") {
+				t.Errorf("%s: %q", key, got)
+			}
+		}
+		if got := DidYouMean(level+removed, []string{level + removed, before, after}); got != "" {
+			t.Errorf("Kafka 3 still knows the config, but it gets %q", got)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // A broker would store the key and hide its value.
@@ -77,4 +78,22 @@ func TestKeyOfAPluginInASensitiveMap(t *testing.T) {
 	h.Plan(r, config).Expect(t, acctest.NoOp, "config", nil)
 	h.Destroy(r)
 	h.ExpectConfigs(acctest.Broker(1), configs{})
+}
+
+// For a principal that may only read, the provider checks types itself.
+func TestHintsForUnitsAndARemovedConfig(t *testing.T) {
+	h := newHarness(t)
+	for _, mayOnlyRead := range []bool{false, true} {
+		if mayOnlyRead {
+			h.ImitatePlanUser(false)
+		}
+		for _, entity := range []acctest.Entity{acctest.Broker(1), acctest.ClusterDefault} {
+			h.Plan(h.Resource(typeName), declare(entity, configs{"log.retention.ms": "7d"})).Diagnostics.One(t).
+				Expect(t, `provider::kafka::milliseconds("7d")`)
+			if testbed.Has(testbed.StricterDefaults) { // Kafka 4.0 has also removed this config
+				h.Plan(h.Resource(typeName), declare(entity, configs{"log.message.timestamp.difference.max.ms": "86400000"})).Diagnostics.One(t).
+					Expect(t, `"log.message.timestamp.before.max.ms"`, `"log.message.timestamp.after.max.ms"`)
+			}
+		}
+	}
 }

@@ -153,6 +153,9 @@ func (o *operation) reportProblem(ctx context.Context, problem configset.Problem
 	if _, millis := configset.TimeUnit(problem.Key); millis > 0 || o.Entity.Type != kafkaapi.EntityBroker {
 		reason += " " + o.Rules.Hint(ctx, o.Entity, problem.Key)
 	}
+	if problem.WrongType {
+		reason = strings.TrimSpace(reason) + " " + o.Config.unitHint(problem.Key)
+	}
 	reason = strings.TrimSpace(reason)
 
 	if !problem.Certain || !o.Run.Kafka.Abilities().RejectsLikeKafka {

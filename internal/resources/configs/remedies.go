@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -89,6 +90,11 @@ func (v Values) pathOf(key string) path.Path {
 	return path.Root(attrConfig)
 }
 
+// unitHint names the function for a value with a unit. The hint quotes the value, so a sensitive one gets none.
+func (v Values) unitHint(key string) string {
+	return diagnostics.UseFunction(key, v.desired().Config[key])
+}
+
 // fail reports why the operation cannot go on.
 func (o *operation) fail(ctx context.Context, err error) {
 	if errors.Is(err, errStopped) {
@@ -122,16 +128,19 @@ func (o *operation) fail(ctx context.Context, err error) {
 
 // rejection returns the broker's words, on the path of the key that they name.
 func (o *operation) rejection(ctx context.Context, summary string, err error, asWarning bool) diag.Diagnostic {
-	key := ""
+	key, units := "", ""
 	if rejected, ok := errors.AsType[*kafkaapi.Error](err); ok {
 		key = rejected.Key
+		if strings.Contains(rejected.Message, "Not a number") {
+			units = o.Config.unitHint(key)
+		}
 	}
 
 	outcome := "; nothing was written."
 	if o.Written != "" {
 		outcome = ". " + o.Written
 	}
-	detail := diagnostics.Explain(err, o.correction(ctx, key)+outcome, o.Config.secrets()...)
+	detail := diagnostics.Explain(err, units+o.correction(ctx, key)+outcome, o.Config.secrets()...)
 
 	var problem diag.Diagnostic = diag.NewErrorDiagnostic(summary, detail)
 	if asWarning {

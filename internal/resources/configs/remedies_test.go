@@ -120,3 +120,45 @@ func TestUnknownValuesAndNamesAreDetected(t *testing.T) {
 		}
 	}
 }
+
+// A function is named only if it takes the value and returns the unit of the config.
+func TestValueWithAUnitNamesItsFunction(t *testing.T) {
+	const notANumber = "Not a number of type LONG"
+
+	for _, c := range []struct {
+		key, value, reason, want string
+		isSensitive              bool
+	}{
+		{"retention.ms", "7d", notANumber, `milliseconds("7d")`, false},
+		{"log.roll.ms", "1h30m", notANumber, `milliseconds("1h30m")`, false},
+		{"retention.bytes", "10GB", notANumber, `bytes("10GB")`, false},
+		{"leader.replication.throttled.rate", "1.5 MiB", notANumber, `bytes("1.5 MiB")`, false},
+		{"retention.ms", "10MB", notANumber, "", false},
+		{"retention.ms", "1M", notANumber, "", false},
+		{"retention.ms", "sixty", notANumber, "", false},
+		{"retention.bytes", "7d", notANumber, "", false},
+		{"retention.bytes", "10Gb", notANumber, "", false},
+		{"log.retention.hours", "7d", notANumber, "", false},
+		{"flush.messages", "1m", notANumber, "", false},
+		{"request.timeout.ms", "30s", "Cannot update these configs dynamically", "", false},
+		{"retention.ms", "7d", notANumber, "", true},
+	} {
+		declared := mapOf(map[string]attr.Value{c.key: types.StringValue(c.value)})
+		config := Values{Fields: Fields{Config: declared}}
+		if c.isSensitive {
+			config = Values{SensitiveFields: SensitiveFields{Sensitive: declared}}
+		}
+		o := operation{Part: &Part{Rules: noHints{}}, Request: Request{Entity: orders, Config: config}, doing: updating}
+		rejected := &kafkaapi.Error{Code: 40, CodeName: "INVALID_CONFIG", Key: c.key, Message: c.reason}
+
+		got := o.rejection(t.Context(), "Rejected", rejected, false).Detail()
+		if _, call, _ := strings.Cut(got, "provider::kafka::"); !strings.HasPrefix(call, c.want) || (call == "") != (c.want == "") {
+			t.Errorf("%s = %q: %s", c.key, c.value, got)
+		}
+	}
+}
+
+// noHints are rules that ask no broker for a hint.
+type noHints struct{ Defaults }
+
+func (noHints) Hint(context.Context, kafkaapi.Entity, string) string { return "" }

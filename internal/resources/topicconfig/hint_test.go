@@ -2,7 +2,12 @@
 
 package topicconfig_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
 
 func TestHintsForWrongNames(t *testing.T) {
 	b := newBench(t, nil)
@@ -15,5 +20,26 @@ func TestHintsForWrongNames(t *testing.T) {
 		"retention.ms\u200b":  `"retention.ms\u200b"`,
 	} {
 		b.tf.Plan(b.resource, b.declare(configs{key: "604800000"})).Diagnostics.One(t).Expect(t, hint)
+	}
+}
+
+// For a principal that may only read, the provider checks names and types itself.
+func TestHintsForUnitsAndARemovedConfig(t *testing.T) {
+	b := newBench(t, nil)
+	h := acctest.NewHarness(t, b.cluster)
+	plan := func(key, value string, hints ...string) {
+		t.Helper()
+		h.Plan(h.Resource(typeName), b.declare(configs{key: value})).Diagnostics.One(t).Expect(t, hints...)
+	}
+
+	for _, mayOnlyRead := range []bool{false, true} {
+		if mayOnlyRead {
+			h.ImitatePlanUser(false)
+		}
+		plan("retention.ms", "7d", `provider::kafka::milliseconds("7d")`)
+		plan("retention.bytes", "10GB", `provider::kafka::bytes("10GB")`)
+		if testbed.Has(testbed.StricterDefaults) { // Kafka 4.0 has also removed this config
+			plan("message.timestamp.difference.max.ms", "86400000", `"message.timestamp.before.max.ms"`, `"message.timestamp.after.max.ms"`)
+		}
 	}
 }
