@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hashicorp/terraform-plugin-framework/types"
 	"pgregory.net/rapid"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -223,4 +224,14 @@ func TestReadWithoutSignsOfAMoveDoesNotWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStateWithOnlyCountsDoesNotWaitForAReplicaThatIsBehind(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		state := Fields{Assignment: types.MapNull(replicaLists), Partitions: types.Int32Value(1), ReplicationFactor: types.Int32Value(3)}
+		kafka := &lagging{former: duringMove, until: time.Now().Add(time.Hour)}
+		if _, err := readConfirmed(t.Context(), kafka, "orders", state.expected()); err != nil || kafka.reads != 2 {
+			t.Errorf("%d reads: %v", kafka.reads, err)
+		}
+	})
 }
