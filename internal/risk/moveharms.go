@@ -31,6 +31,7 @@ func (m Moved) Loss() Loss {
 			}
 			loss.causes[i].partitions = union(loss.causes[i].partitions, r.partitions())
 			loss.wayOut.add(r, edits, effect.Difference)
+			loss.wayOut.mayHaveDeleted = loss.wayOut.mayHaveDeleted || !r.IsCopy && len(judge(onlyMove(edits))) > 0
 		}
 	}
 	return loss
@@ -133,6 +134,8 @@ type wayOut struct {
 	// keys are the broker configs that differ.
 	keys      []string
 	ofBalance bool
+	// mayHaveDeleted says that a follower which is to lead has had the harmful value for some time.
+	mayHaveDeleted bool
 }
 
 // add notes the configs of a harm in which the brokers of a route differ. After a move has begun, it is too late for that.
@@ -151,12 +154,20 @@ func (w *wayOut) line() string {
 		return ""
 	}
 
-	otherwise := "choose another broker"
-	if w.ofBalance {
-		otherwise = "use keep or cordoned"
+	const (
+		align   = "Give the topic or that broker the present value in an earlier apply, or "
+		deleted = "The follower may have deleted these records already, and another value does not restore them. "
+	)
+	remedy := align + "choose another broker."
+	switch {
+	case w.mayHaveDeleted && w.ofBalance:
+		remedy = deleted + "Add its broker to demoted, or the topic to keep."
+	case w.mayHaveDeleted:
+		remedy = deleted + "Choose another first replica."
+	case w.ofBalance:
+		remedy = align + "use keep or cordoned."
 	}
-	return fmt.Sprintf("\nThe brokers differ in %s. Give the topic or that broker the present value in an earlier apply, or %s.",
-		display.AllNames(w.keys), otherwise)
+	return fmt.Sprintf("\nThe brokers differ in %s. %s", display.AllNames(w.keys), remedy)
 }
 
 // MoveFindings joins the losses of all topics of a change as DefaultFindings does. One note of each kind stands for all.

@@ -131,6 +131,10 @@ func (e Edit) isMove() bool { return e.Level == MoveLevel }
 
 func withoutMove(edits []Edit) []Edit { return slices.DeleteFunc(slices.Clone(edits), Edit.isMove) }
 
+func onlyMove(edits []Edit) []Edit {
+	return slices.DeleteFunc(slices.Clone(edits), func(e Edit) bool { return !e.isMove() })
+}
+
 // brokerAfter returns the broker whose values a partition has after some edits.
 func brokerAfter(broker int32, edits []Edit) int32 {
 	for _, e := range edits {

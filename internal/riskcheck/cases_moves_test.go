@@ -56,7 +56,8 @@ func movedLossCases() cases {
 			"a new leader":   {given: short, change: away(1, 2), want: loss},
 			"a new follower": {given: short, change: away(2, 3, 1), want: loss},
 			"another order": {
-				given: given{topic("orders", "", records(20, 3*day).on(2, 1)), brokerHas(1, oneDay)}, change: move([]int32{2, 1}, 1, 2), want: loss,
+				given: given{topic("orders", "", records(20, 3*day).on(2, 1)), brokerHas(1, oneDay)}, change: move([]int32{2, 1}, 1, 2),
+				want: want{harm("data_loss:orders", "broker 1", "may have deleted these records already").without("earlier apply")},
 			},
 			"the leader keeps more than the others": {
 				given: given{topic("orders", "", records(20, 10*day).on(2, 3)), brokerHas(2, oneMonth)}, change: away(3, 2),
