@@ -136,6 +136,11 @@ func (c *Client) checkValidates(ctx context.Context, op api, entities ...EntityT
 	return nil
 }
 
+// ValidatesBrokerConfigs reports whether the cluster is known to support validate_only for the configs of brokers.
+func (c *Client) ValidatesBrokerConfigs(ctx context.Context) bool {
+	return c.checkValidates(ctx, opAlterConfigs, EntityBroker) == nil
+}
+
 // maxOperationRecords is how many records KRaft writes for one operation.
 const maxOperationRecords = 10_000
 

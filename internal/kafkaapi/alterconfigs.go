@@ -36,6 +36,17 @@ type Alteration struct {
 	// cluster does not support IncrementalAlterConfigs, because then all configs of the entity are
 	// sent, and brokers do not return these values.
 	Keep map[string]string
+	// At is the id of the broker that gets the request. A broker validates the cluster default only against
+	// its own configs. Default: the broker itself for the configs of a broker, any broker for all others.
+	At *int32
+}
+
+// target returns the brokers that may get the request.
+func (a Alteration) target() transport.Target {
+	if a.At != nil {
+		return transport.ToBroker(*a.At)
+	}
+	return targetOf(a.Entity)
 }
 
 // AlterResult is the response of AlterConfigs for one entity.
@@ -145,7 +156,7 @@ func (a alteration) kind() any {
 		to           transport.Target
 		entities     EntityType
 		validateOnly bool
-	}{targetOf(a.Entity), a.Entity.Type, a.validateOnly}
+	}{a.target(), a.Entity.Type, a.validateOnly}
 }
 
 // keys returns the names of all configs that the alteration sets or deletes.
@@ -198,7 +209,7 @@ func (c *Client) alterRequest(todo []alteration) transport.Request[*sarama.Incre
 	}
 	spread := !r.ValidateOnly && todo[0].Entity.Type == EntityTopic && c.spreadsWrites()
 	return transport.Request[*sarama.IncrementalAlterConfigsResponse]{
-		Message: incrementalAlterConfigsMessage(r), To: targetOf(todo[0].Entity), Entities: len(todo), Write: !r.ValidateOnly, Spread: spread,
+		Message: incrementalAlterConfigsMessage(r), To: todo[0].target(), Entities: len(todo), Write: !r.ValidateOnly, Spread: spread,
 		Local: todo[0].Entity.Type == EntityBrokerLogger,
 	}
 }
@@ -268,7 +279,7 @@ func (c *Client) alterAllConfigs(ctx context.Context, todo []alteration) ([]erro
 		return errs, nil
 	}
 	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.AlterConfigsResponse]{
-		Message: alterConfigsMessage(r), To: targetOf(todo[0].Entity), Entities: len(r.Resources), Write: !r.ValidateOnly,
+		Message: alterConfigsMessage(r), To: todo[0].target(), Entities: len(r.Resources), Write: !r.ValidateOnly,
 	})
 	if err != nil {
 		return nil, err
@@ -341,7 +352,7 @@ func incrementalAlterConfigsMessage(
 
 func (c *Client) newAlterationBatcher() *batching.Batcher[alteration, error] {
 	b := newBatcher(c, opIncrementalAlterConfigs, c.alterationWriter().run)
-	b.Doing = func(a alteration) string { return waitingFor(targetOf(a.Entity), opIncrementalAlterConfigs) }
+	b.Doing = func(a alteration) string { return waitingFor(a.target(), opIncrementalAlterConfigs) }
 	b.Fit = fitAlterations
 	b.Kind = alteration.kind
 	b.Key = func(a alteration) any { return a.Entity }

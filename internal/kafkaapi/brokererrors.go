@@ -101,6 +101,9 @@ func (e *Error) Error() string {
 	return text
 }
 
+// Names reports whether the broker's message names a config. A rule about two configs names both.
+func (e *Error) Names(key string) bool { return keyNamed(e.Message, []string{key}) != "" }
+
 // MissingPermission precedes the permission in the text of an Error.
 const MissingPermission = "missing permission: "
 

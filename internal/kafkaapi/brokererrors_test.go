@@ -150,3 +150,12 @@ func TestErrorIsAssignedToTheConfigThatItNames(t *testing.T) {
 		})
 	}
 }
+
+func TestMessageNamesBothConfigsOfARule(t *testing.T) {
+	rejected := Error{Message: "Invalid value 2 for configuration log.local.retention.ms: Value must not be more than log.retention.ms."}
+	for key, want := range map[string]bool{"log.local.retention.ms": true, "log.retention.ms": true, "retention.ms": false} {
+		if got := rejected.Names(key); got != want {
+			t.Errorf("%s: %t", key, got)
+		}
+	}
+}

@@ -18,6 +18,9 @@ func (c *Client) Cluster(ctx context.Context) (Cluster, error) {
 	return info.Cluster, err
 }
 
+// AnyBroker returns the id of the broker that would get a request that any broker can process.
+func (c *Client) AnyBroker(ctx context.Context) (int32, error) { return c.transport.AnyBroker(ctx) }
+
 // CachedBrokers is RegisteredBrokers for a refresh: the response may be up to a minute old.
 func (c *Client) CachedBrokers(ctx context.Context) (all []Broker, complete bool, err error) {
 	return c.registeredBrokers(ctx, transport.MaxClusterAge)
