@@ -12,6 +12,7 @@
 //	handover.go  the one rule for an object that one resource destroys and another declares
 //	balance.go   the topics that kafka_cluster_balance and other resources of one configuration both move
 //	copies.go    the disk space that the moves of several resources need together
+//	brokerconfigs.go  the changes of single brokers, on which the validation of the cluster default depends
 //	risks.go     the checks of package riskcheck, and their findings as warnings and errors
 //	recheck.go   the check right before a write whose effect the plan may not have shown
 package runstate

@@ -27,9 +27,10 @@ type Plan struct {
 	// BrokerValidation says whether brokers validate changes of their configs.
 	BrokerValidation lazy.Cell[BrokerValidation]
 
-	copies     reassign.Planned
-	facts      lazy.Cell[*riskcheck.Facts]
-	applyFacts lazy.Cell[*riskcheck.ApplyFacts]
+	copies      reassign.Planned
+	brokerEdits brokerEdits
+	facts       lazy.Cell[*riskcheck.Facts]
+	applyFacts  lazy.Cell[*riskcheck.ApplyFacts]
 }
 
 // RefreshedBalance is the cluster as a refresh has read it.

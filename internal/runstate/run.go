@@ -47,8 +47,9 @@ type Run struct {
 	// Executor runs all reassignments. It is nil while Kafka is nil.
 	Executor *reassign.Executor
 
-	objects  registry // see owners.go
-	onceKeys sync.Map // keys given to Once
+	objects      registry     // see owners.go
+	brokerWrites brokerWrites // see brokerconfigs.go
+	onceKeys     sync.Map     // keys given to Once
 }
 
 // PlanValidation is the result of a plan that brokers reject.
@@ -84,9 +85,16 @@ func (r *Run) WarnUnencrypted() diag.Diagnostics {
 
 // ValidatesPlan reports whether brokers are asked to validate the plan. Once an apply has begun,
 // its second plans are not validated: the write follows at once and is checked in the same way, and a
-// validation would wait until the controllers have stored earlier writes.
+// validation would wait until the controllers have stored earlier writes. Only one broker checks the write
+// of the cluster default, so that has a validation of its own: see BeginBrokerWrite.
 func (r *Run) ValidatesPlan() bool {
 	return r.PlanValidation != ValidationOff && !r.Command.IsApplying()
+}
+
+// ValidatesPlanOf is ValidatesPlan for the configs of an entity. An apply validates the cluster default right before its
+// write. An earlier verdict would lack the apply's writes to brokers.
+func (r *Run) ValidatesPlanOf(entity kafkaapi.Entity) bool {
+	return r.ValidatesPlan() && (entity != kafkaapi.ClusterDefault() || !r.Command.isCertainlyApply())
 }
 
 // Once reports whether this is the first call with this key in the plan or apply. It is for warnings
