@@ -182,7 +182,7 @@ func (r rules) validateFiles(ctx context.Context, planned configs.Planned, one r
 	if len(one.samePaths) == 0 || planned.Validation == runstate.ValidationOff {
 		return ""
 	}
-	if can, _, err := r.CanValidate(ctx, planned.Entity, configset.Desired{}); !can || err != nil {
+	if can, _, err := r.canValidate(ctx, planned.Entity, configset.Desired{}); !can || err != nil {
 		return ""
 	}
 

@@ -47,8 +47,8 @@ func TestValidateOnlyIsTestedOnce(t *testing.T) {
 		w.Plan(r, config).Diagnostics.None(t)
 	}
 	probes, others := h.validations()
-	if len(probes) != 1 || len(others) != 2 || len(h.Requests.Writes()) != 0 {
-		t.Fatalf("Not one probe, two validations and no write:\n%s", h.Requests)
+	if len(probes) != 1 || len(others) != 1+3 || len(h.Requests.Writes()) != 0 {
+		t.Fatalf("Not one probe, one validation of the broker, three of the default and no write:\n%s", h.Requests)
 	}
 	for _, name := range []acctest.Entity{acctest.Broker(1), acctest.Broker(2), acctest.Broker(3), acctest.ClusterDefault} {
 		h.ExpectConfigs(name, configs{})

@@ -7,6 +7,8 @@
 //	rules.go         the checks of a plan, and the configs that brokers report for them
 //	broker.go        one broker before and after a change: its listeners and the kinds of their configs
 //	probe.go         whether the cluster honours validate_only
+//	validate.go      has each broker validate the cluster default, in a plan and before the write
+//	verdicts.go      the error and the warnings that follow from their responses
 //	unused.go        configs that a broker stores and does not read
 //	threads.go       thread counts, which change only in steps
 //	nextstart.go     configs that a broker accepts now and rejects when it starts

@@ -48,11 +48,12 @@ func TestOverriddenSecretIsNotShown(t *testing.T) {
 	}
 }
 
-// The next plan is empty.
+// Without the validation, Kafka stores such a default. The next plan is empty.
 func TestDefaultThatABrokerCannotUseGetsAWarning(t *testing.T) {
 	h := newHarness(t)
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"num.io.threads": "8"})
 	h.Provider["bootstrap_servers"] = []string{h.Requests.Address(1)} // broker 1 validates the default, and its own value hides the problem
+	h.Provider["plan_validation"] = "off"
 	config := ofDefault(configs{"num.io.threads": "16"})
 	r := h.Resource(typeName)
 	p := h.Plan(r, config)

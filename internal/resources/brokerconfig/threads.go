@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -51,25 +52,34 @@ func (s step) allowed() string { return fmt.Sprintf("%d to %d", max(1, s.from/2)
 
 // Hint names the thread counts that the broker would accept instead of a rejected one, or the config in milliseconds
 // for a time in another unit.
-func (r rules) Hint(ctx context.Context, entity kafkaapi.Entity, key string) string {
-	_, millis := configset.TimeUnit(key)
-	if millis == 0 && !isThreadCount(key) {
+func (r rules) Hint(ctx context.Context, entity kafkaapi.Entity, key, message string) string {
+	if _, millis := configset.TimeUnit(key); millis == 0 && !isThreadCount(key) {
 		return ""
 	}
-	brokers, err := r.describe(ctx, entity)
-	if err != nil {
-		return ""
-	}
-	if millis > 0 {
-		return diagnostics.UseMilliseconds(key, slices.Collect(maps.Keys(brokers.types())))
+	brokers, _ := r.describe(ctx, entity) // without them, only the message can give a hint
+	return brokers.hint(entity, key, message)
+}
+
+// currentCount matches the count that a broker uses in its message about too large a step.
+var currentCount = regexp.MustCompile(`(?:half|double) the current value \(?(\d+)`)
+
+// hint is Hint for the message of one of these brokers. They can differ, so the count in the message has priority.
+func (d described) hint(entity kafkaapi.Entity, key, message string) string {
+	var counts []string
+	if found := currentCount.FindStringSubmatch(message); found != nil {
+		counts = append(counts, found[1])
+	} else if !isThreadCount(key) {
+		return diagnostics.UseMilliseconds(key, slices.Collect(maps.Keys(d.types())))
 	}
 
-	for _, broker := range brokers {
-		c, ok := kafkaapi.FindConfig(broker.Configs, key)
-		if !ok || entity != broker.Entity && broker.Entity.Own(c) {
-			continue // a broker with a count of its own does not mind the cluster default
+	for _, broker := range d {
+		// A broker with a count of its own does not mind the cluster default.
+		if c, ok := kafkaapi.FindConfig(broker.Configs, key); ok && (entity == broker.Entity || !broker.Entity.Own(c)) {
+			counts = append(counts, c.Value)
 		}
-		if current, isNumber := configset.Integer(c.Value); isNumber {
+	}
+	for _, count := range counts {
+		if current, isNumber := configset.Integer(count); isNumber {
 			return fmt.Sprintf("A thread count can be halved or doubled at most at a time: from %d to any of %s. ",
 				current, step{from: current}.allowed())
 		}
@@ -118,7 +128,7 @@ func blockedByStored(planned configs.Planned, brokers []plannedBroker) diag.Diag
 		}
 	}
 
-	// Any broker may get a change of the cluster default, so the apply certainly fails only if all reject it.
+	// The apply sends a change of the cluster default to a broker that accepts it, so it fails only if all reject it.
 	fails := len(details) == len(brokers) && planned.Validation == runstate.ValidationError
 	var diags diag.Diagnostics
 	for _, broker := range brokers {

@@ -169,24 +169,59 @@ func (o *operation) write(ctx context.Context, change configset.Change) error {
 	confirm := o.Rules.BeforeWrite(ctx, o.planned(change))
 	change, err := o.keepThrottle(ctx, change)
 	if err == nil {
-		err = o.Run.Kafka.AlterConfigs(ctx, o.alteration(change), false)[0].Err
+		err = o.store(ctx, change)
 	}
-	if err != nil {
-		if hasRisks(o.Entity) && kafkaapi.IsRejected(err) {
-			o.Run.ApplyFacts().DropWrite(o.Entity)
-		}
-		return err
-	}
-
-	asDefault, err := o.awaitAllBrokers(ctx, change)
 	if err != nil {
 		return err
 	}
-	o.remembered.ShownAsDefault = append(without(o.remembered.ShownAsDefault, change.Keys()), asDefault...)
 
 	o.diags.Append(confirm(ctx)...)
 	if hasRisks(o.Entity) {
 		o.Run.ApplyFacts().EndWrite(o.Entity)
 	}
 	return nil
+}
+
+// store keeps its turn until brokers show the change, because a broker validates the next one against what it shows.
+func (o *operation) store(ctx context.Context, change configset.Change) error {
+	end, err := o.Run.BeginBrokerWrite(ctx, o.Entity)
+	if err != nil {
+		o.dropWrite()
+		return err
+	}
+	defer end()
+
+	if err := o.send(ctx, o.planned(change)); err != nil {
+		if kafkaapi.IsRejected(err) {
+			o.dropWrite()
+		}
+		return err
+	}
+
+	asDefault, err := o.awaitAllBrokers(ctx, change)
+	o.Run.MarkBrokerChanged(o.Entity)
+	if err == nil {
+		o.remembered.ShownAsDefault = append(without(o.remembered.ShownAsDefault, change.Keys()), asDefault...)
+	}
+	return err
+}
+
+// send sends the write unless its validation fails.
+func (o *operation) send(ctx context.Context, planned Planned) error {
+	at, warnings, err := o.Rules.ValidateWrite(ctx, planned)
+	o.diags.Append(warnings...)
+	if err != nil {
+		return err
+	}
+
+	alteration := planned.Alteration()
+	alteration.At = at
+	return o.Run.Kafka.AlterConfigs(ctx, []kafkaapi.Alteration{alteration}, false)[0].Err
+}
+
+// dropWrite tells the risk checks that the admitted write was not made.
+func (o *operation) dropWrite() {
+	if hasRisks(o.Entity) {
+		o.Run.ApplyFacts().DropWrite(o.Entity)
+	}
 }

@@ -151,7 +151,7 @@ func (o *operation) reportProblem(ctx context.Context, problem configset.Problem
 	at, reason := o.Config.pathOf(problem.Key), display.Sentence(configset.Scrub(problem.Reason, o.Config.secrets()))
 	// The other hints of brokers are about values of the right type.
 	if _, millis := configset.TimeUnit(problem.Key); millis > 0 || o.Entity.Type != kafkaapi.EntityBroker {
-		reason += " " + o.Rules.Hint(ctx, o.Entity, problem.Key)
+		reason += " " + o.Rules.Hint(ctx, o.Entity, problem.Key, "")
 	}
 	if problem.WrongType {
 		reason = strings.TrimSpace(reason) + " " + o.Config.unitHint(problem.Key)

@@ -80,15 +80,17 @@ type Rules interface {
 	// Risks describes a write of an apply to the risk checks. It returns nothing if no check concerns it.
 	Risks(ctx context.Context, planned Planned) []riskcheck.Change
 
-	// CanValidate reports whether brokers can validate a change of the entity without storing it,
-	// and warns if not. The declared values are those that stay
-	// (kafkaapi.Alteration). The error is *kafkaapi.HiddenValuesError if brokers want a complete
-	// set and not all of it is known.
-	CanValidate(ctx context.Context, entity kafkaapi.Entity, declared configset.Desired) (bool, diag.Diagnostics, error)
+	// ValidatePlan has brokers validate a planned change without storing it, and warns if they cannot. The error
+	// is *kafkaapi.HiddenValuesError if brokers want a complete set and not all of it is known.
+	ValidatePlan(ctx context.Context, planned Planned) (diag.Diagnostics, error)
 
-	// Hint completes a broker's error about a key, for example with the correct name or the accepted
+	// ValidateWrite returns an error if brokers would not use a change that Kafka may store nevertheless. at is
+	// the broker that must get the write, or nil.
+	ValidateWrite(ctx context.Context, planned Planned) (at *int32, warnings diag.Diagnostics, err error)
+
+	// Hint completes a broker's message about a key, for example with the correct name or the accepted
 	// values. It is empty, or ends with a blank.
-	Hint(ctx context.Context, entity kafkaapi.Entity, key string) string
+	Hint(ctx context.Context, entity kafkaapi.Entity, key, message string) string
 
 	// Describe reads the configs for a refresh, and warns about those that are not in effect. hidden are the
 	// keys whose values must not be shown.
@@ -115,14 +117,19 @@ func (Defaults) Inspect(context.Context, Planned) diag.Diagnostics { return nil 
 // Risks returns none.
 func (Defaults) Risks(context.Context, Planned) []riskcheck.Change { return nil }
 
-// CanValidate returns true: brokers honour validate_only.
-func (Defaults) CanValidate(context.Context, kafkaapi.Entity, configset.Desired) (bool, diag.Diagnostics, error) {
-	return true, nil, nil
+// ValidatePlan sends the request of the apply with validate_only.
+func (d Defaults) ValidatePlan(ctx context.Context, planned Planned) (diag.Diagnostics, error) {
+	return nil, d.Run.Kafka.AlterConfigs(ctx, []kafkaapi.Alteration{planned.Alteration()}, true)[0].Err
+}
+
+// ValidateWrite sends nothing, because Kafka validates the write itself.
+func (Defaults) ValidateWrite(context.Context, Planned) (*int32, diag.Diagnostics, error) {
+	return nil, nil, nil
 }
 
 // Hint suggests the correct name of a mistyped config. Brokers describe all possible configs of an entity,
 // whether they are set or not.
-func (d Defaults) Hint(ctx context.Context, entity kafkaapi.Entity, key string) string {
+func (d Defaults) Hint(ctx context.Context, entity kafkaapi.Entity, key, _ string) string {
 	described := d.Run.Kafka.PrefetchedConfigs(ctx, entity, kafkaapi.DescribeConfigsOptions{})
 	known := kafkaapi.ConfigNames(described.Configs)
 	if isMissing(described.Err) {
@@ -151,6 +158,8 @@ func (Defaults) BeforeWrite(context.Context, Planned) Confirmation {
 type Planned struct {
 	Entity kafkaapi.Entity
 	Change configset.Change
+	// Declared has all declared configs, also those that stay as they are.
+	Declared configset.Desired
 	// Plain are the keys of the change that come from the config attribute, sorted.
 	Plain []string
 	// Secrets are the declared values that must not be shown.
@@ -173,6 +182,12 @@ type Planned struct {
 	Assumed configset.Change
 	Written *riskcheck.Written
 	Present *kafkaapi.EntityConfigs
+}
+
+// Alteration returns the request for the change. On a cluster without IncrementalAlterConfigs, it needs the
+// values of all declared configs that brokers may hide.
+func (p Planned) Alteration() kafkaapi.Alteration {
+	return kafkaapi.Alteration{Entity: p.Entity, Set: p.Change.Set, Delete: p.Change.Delete, Keep: p.Declared.Values()}
 }
 
 // verb is the action of a plan or apply on the configs of an entity.
@@ -236,12 +251,6 @@ func (p *Part) unmanaged(ctx context.Context, entity kafkaapi.Entity, v Values, 
 // patterns returns the unmanaged_keys of the provider and of a resource.
 func (p *Part) patterns(v Values) configset.Globs {
 	return slices.Concat(p.Run.UnmanagedKeys, stringsOf(v.UnmanagedKeys.Elements()))
-}
-
-// alteration returns the request for a change. On a cluster without IncrementalAlterConfigs, it needs the
-// values of all declared configs that brokers may hide.
-func (o *operation) alteration(change configset.Change) []kafkaapi.Alteration {
-	return []kafkaapi.Alteration{{Entity: o.Entity, Set: change.Set, Delete: change.Delete, Keep: o.Config.desired().Values()}}
 }
 
 // availability is the condition of an entity whose configs cannot be read.

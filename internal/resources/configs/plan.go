@@ -285,6 +285,7 @@ func entryLine(entry configset.Entry) string {
 // check warns about the effects of a planned change, and has the brokers validate it. It reports whether the
 // validation passed.
 func (o *operation) check(ctx context.Context, change configset.Change) bool {
+	o.recordBrokerEdit(ctx, o.Request, change.Keys())
 	if change.Empty() || o.Run.Kafka == nil {
 		return false
 	}
@@ -325,24 +326,34 @@ func (o *operation) check(ctx context.Context, change configset.Change) bool {
 // validate sends the request that apply would send with validate_only. If the principal may not send it, brokers
 // validate a topic as the stand-in.
 func (o *operation) validate(ctx context.Context, change configset.Change) (warnings diag.Diagnostics, err error) {
-	if !o.Run.ValidatesPlan() {
+	if !o.Run.ValidatesPlanOf(o.Entity) {
 		return nil, nil
 	}
-	can, warnings, err := o.Rules.CanValidate(ctx, o.Entity, o.Config.desired())
-	if err == nil && can {
-		err = o.Run.Kafka.AlterConfigs(ctx, o.alteration(change), true)[0].Err
-	}
+	warnings, err = o.Rules.ValidatePlan(ctx, o.planned(change))
 	if errors.Is(err, kafkaapi.ErrNotAuthorized) && o.Entity.Type == kafkaapi.EntityTopic {
 		err = o.validateAsStandIn(ctx, change, err)
 	}
 	return warnings, err
 }
 
+// recordBrokerEdit tells the validation of the cluster default which configs of a broker the plan changes.
+func (p *Part) recordBrokerEdit(ctx context.Context, r Request, keys []string) {
+	if _, isBroker := r.Entity.BrokerID(); !isBroker && r.Entity != (kafkaapi.Entity{}) { // an unknown broker has no type
+		return
+	}
+	p.Run.PlanBrokerEdit(ctx, runstate.BrokerEdit{
+		Broker: r.Entity,
+		Keys:   slices.Concat(keys, r.Config.unknownKeys(r.Entity)),
+		AnyKey: slices.ContainsFunc([]types.Map{r.Config.Config, r.Config.Sensitive, r.Config.WriteOnly}, types.Map.IsUnknown),
+		Hidden: hiddenKeys(r.Config, r.State),
+	})
+}
+
 func (o *operation) planned(change configset.Change) Planned {
-	plain := o.Config.desired().Config
-	isNotPlain := func(key string) bool { _, ok := plain[key]; return !ok }
+	declared := o.Config.desired()
+	isNotPlain := func(key string) bool { _, ok := declared.Config[key]; return !ok }
 	return Planned{
-		Entity: o.Entity, Change: change, Plain: slices.DeleteFunc(change.Keys(), isNotPlain),
+		Entity: o.Entity, Change: change, Declared: declared, Plain: slices.DeleteFunc(change.Keys(), isNotPlain),
 		Secrets: o.Config.secrets(), Hidden: hiddenKeys(o.Config, o.State),
 		Validation: o.Run.PlanValidation, Replicas: o.Replicas, Destroys: o.doing == destroying,
 		ReloadStores: o.ReloadStores && o.doing == updating,
@@ -357,7 +368,7 @@ func (o *operation) reportInvalid(ctx context.Context, err error) {
 		condition = o.availability(ctx, o.Entity, err)
 	}
 	switch {
-	case isRejection(err):
+	case IsRejection(err):
 		summary := fmt.Sprintf("Kafka rejected the planned %s of the configs of %s", o.doing, o.Entity)
 		o.diags.Append(o.rejection(ctx, summary, err, o.Run.PlanValidation == runstate.ValidationWarn))
 	case condition == gone:

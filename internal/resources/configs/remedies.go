@@ -3,6 +3,7 @@
 package configs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,13 +17,14 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // isMissing reports whether brokers do not know the topic. A missing permission is another error.
 func isMissing(err error) bool { return errors.Is(err, kafkaapi.ErrUnknownTopic) }
 
-// isRejection reports whether brokers rejected the change itself, as invalid or because of a policy.
-func isRejection(err error) bool {
+// IsRejection reports whether brokers rejected the change itself, as invalid or because of a policy.
+func IsRejection(err error) bool {
 	return errors.Is(err, kafkaapi.ErrInvalidConfig) || errors.Is(err, kafkaapi.ErrPolicyViolation)
 }
 
@@ -115,7 +117,7 @@ func (o *operation) fail(ctx context.Context, err error) {
 		detail = ExplainDown(o.Entity, err, o.Config.secrets())
 	}
 	switch {
-	case isRejection(err):
+	case IsRejection(err):
 		o.diags.Append(o.rejection(ctx, summary, err, false))
 		return
 	case isMissing(err):
@@ -126,21 +128,51 @@ func (o *operation) fail(ctx context.Context, err error) {
 	o.diags.AddError(summary, detail)
 }
 
+// RejectionError is a rejection that the Rules have explained themselves. Its texts contain no secrets.
+type RejectionError struct {
+	// Rejected is the response of one broker.
+	Rejected *kafkaapi.Error
+	// Reason replaces the broker's message and the hint. It ends with white space.
+	Reason string
+	// Written says in a sentence what other resources have written before. Advice is a paragraph after the remedy.
+	// Both may be empty.
+	Written, Advice string
+}
+
+func (e *RejectionError) Error() string { return e.Reason }
+
+// Unwrap returns Rejected.
+func (e *RejectionError) Unwrap() error { return e.Rejected }
+
 // rejection returns the broker's words, on the path of the key that they name.
 func (o *operation) rejection(ctx context.Context, summary string, err error, asWarning bool) diag.Diagnostic {
-	key, units := "", ""
+	key, message := "", ""
 	if rejected, ok := errors.AsType[*kafkaapi.Error](err); ok {
-		key = rejected.Key
-		if strings.Contains(rejected.Message, "Not a number") {
-			units = o.Config.unitHint(key)
-		}
+		key, message = rejected.Key, rejected.Message
 	}
 
+	explained, isExplained := errors.AsType[*RejectionError](err)
 	outcome := "; nothing was written."
-	if o.Written != "" {
+	switch {
+	case isExplained && explained.Written != "":
+		outcome = ". " + cmp.Or(o.Written, runstate.NothingWritten) + " " + explained.Written
+	case o.Written != "":
 		outcome = ". " + o.Written
 	}
-	detail := diagnostics.Explain(err, units+o.correction(ctx, key)+outcome, o.Config.secrets()...)
+	remedy := o.correction(key) + outcome
+	if strings.Contains(message, "Not a number") {
+		remedy = o.Config.unitHint(key) + remedy
+	}
+
+	var detail string
+	if isExplained {
+		detail = strings.TrimSpace(explained.Reason + remedy + "\n\n" + explained.Advice)
+	} else {
+		if key != "" {
+			remedy = o.Rules.Hint(ctx, o.Entity, key, message) + remedy
+		}
+		detail = diagnostics.Explain(err, remedy, o.Config.secrets()...)
+	}
 
 	var problem diag.Diagnostic = diag.NewErrorDiagnostic(summary, detail)
 	if asWarning {
@@ -154,26 +186,22 @@ func (o *operation) rejection(ctx context.Context, summary string, err error, as
 
 // correction returns the remedy for a rejected change, without a full stop. key is the config that the broker
 // names, or empty. Platforms lock configs, and users may never have declared the one that a change resets.
-func (o *operation) correction(ctx context.Context, key string) string {
+func (o *operation) correction(key string) string {
 	const correct = "Correct the configuration"
 	undeclared := without(o.resets, o.prior.DeclaredKeys)
-	hint := ""
-	if key != "" {
-		hint = o.Rules.Hint(ctx, o.Entity, key)
-	}
 
 	switch {
 	case o.doing == destroying:
-		return hint + `To leave the configs as they are, apply on_destroy = "keep" first`
+		return `To leave the configs as they are, apply on_destroy = "keep" first`
 	case slices.Contains(undeclared, key):
-		return hint + fmt.Sprintf("The change resets a config that you did not declare. To leave it as it is, add %q to unmanaged_keys", key)
+		return fmt.Sprintf("The change resets a config that you did not declare. To leave it as it is, add %q to unmanaged_keys", key)
 	case slices.Contains(o.resets, key):
-		return hint + fmt.Sprintf("The change resets %q. To keep the config, declare it again", key)
+		return fmt.Sprintf("The change resets %q. To keep the config, declare it again", key)
 	case key == "" && len(undeclared) > 0:
 		return fmt.Sprintf("The change resets undeclared configs: %s. If the cluster locks one, it belongs in unmanaged_keys. %s",
 			display.AllNames(undeclared), correct)
 	default:
-		return hint + correct
+		return correct
 	}
 }
 

@@ -161,4 +161,4 @@ func TestValueWithAUnitNamesItsFunction(t *testing.T) {
 // noHints are rules that ask no broker for a hint.
 type noHints struct{ Defaults }
 
-func (noHints) Hint(context.Context, kafkaapi.Entity, string) string { return "" }
+func (noHints) Hint(context.Context, kafkaapi.Entity, string, string) string { return "" }

@@ -23,6 +23,7 @@ func hasRisks(entity kafkaapi.Entity) bool {
 // inspectIncomplete reports the risks of a change whose configuration has unknown values. The validation can wait
 // for the apply, but a risk must show in the plan.
 func (o *operation) inspectIncomplete(ctx context.Context, change configset.Change) {
+	o.recordBrokerEdit(ctx, o.Request, change.Keys())
 	if !o.Run.ChecksRisks() || !hasRisks(o.Entity) {
 		return
 	}
@@ -104,6 +105,7 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 
 // planUnknownEntity applies fail_on_risks to configs of a topic or a broker whose name is not known until the apply.
 func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
+	p.recordBrokerEdit(ctx, r, r.Config.desired().Keys())
 	diags := p.warnUnlistedResets(r.Config)
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
 	if !hasRisks(r.Entity) && !isBroker {
