@@ -36,11 +36,9 @@ func TestStoppedBrokerDoesNotBlockOthers(t *testing.T) {
 		tf := h.For(t)
 		one["config"], def["config"] = configs{"log.segment.delete.delay.ms": "86400001"}, configs{"log.segment.bytes": "104857601"}
 		tf.Apply(r1, one).None(t)
-		if said := tf.Apply(rd, def); testbed.Has(testbed.FencedBrokers) {
-			said.Expect(t, "Broker 2 did not validate the cluster default", "not among the live brokers")
-		} else {
-			said.None(t)
-		}
+		said := tf.Apply(rd, def)
+		said.NoErrors(t)
+		said.Expect(t, "Broker 2 did not validate the cluster default", "not among the live brokers")
 		tf.Empty(r1, one)
 		tf.Empty(rd, def)
 	})

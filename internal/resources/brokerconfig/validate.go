@@ -5,6 +5,7 @@ package brokerconfig
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -44,10 +45,10 @@ func (r rules) ValidateWrite(ctx context.Context, planned configs.Planned) (*int
 	return all.judgeWrite(planned, r.Run.ChangedBrokers())
 }
 
-// validateAtEachBroker asks all live brokers at the same time, so those that hang cost one timeout together. Since Kafka
-// 4.0, the result also has the brokers that are down.
+// validateAtEachBroker asks all live brokers at the same time, so those that hang cost one timeout together. The result
+// also has the brokers that are down.
 func (r rules) validateAtEachBroker(ctx context.Context, planned configs.Planned) (verdicts, error) {
-	brokers, _, err := r.Run.Kafka.RegisteredBrokers(ctx)
+	brokers, complete, err := r.Run.Kafka.RegisteredBrokers(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -60,13 +61,31 @@ func (r rules) validateAtEachBroker(ctx context.Context, planned configs.Planned
 		all[i].edits = r.Run.BrokerEdits(kafkaapi.BrokerEntity(v.id))
 	}
 
-	var down verdicts
-	for _, broker := range brokers {
-		if broker.Fenced {
-			down = append(down, verdict{id: broker.ID, err: &kafkaapi.BrokerError{Broker: broker.ID}})
+	var topics []kafkaapi.TopicDescription
+	if !complete {
+		topics, _ = r.Run.Kafka.AllTopics(ctx) // they only name brokers in a warning
+	}
+	for _, id := range downBrokers(brokers, topics) {
+		all = append(all, verdict{id: id, err: &kafkaapi.BrokerError{Broker: id}})
+	}
+	return all, nil
+}
+
+// downBrokers returns the IDs of the brokers that are down, ascending. Before Kafka 4.0, the cluster does not list them,
+// and only their replicas show that they exist.
+func downBrokers(listed []kafkaapi.Broker, topics []kafkaapi.TopicDescription) []int32 {
+	isDown := map[int32]bool{}
+	for _, topic := range topics {
+		for _, p := range topic.Partitions {
+			for _, id := range p.Replicas {
+				isDown[id] = true
+			}
 		}
 	}
-	return slices.Concat(all, down), nil
+	for _, broker := range listed {
+		isDown[broker.ID] = broker.Fenced
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(isDown)), func(id int32) bool { return !isDown[id] })
 }
 
 // verdictOf has one broker validate the cluster default. After a rejection, it finds out whether the change causes it.

@@ -5,6 +5,7 @@ package brokerconfig
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -151,5 +152,14 @@ func TestWhichRejectionsOfTheProbeAreAboutStoredConfigs(t *testing.T) {
 		if got := blamesOtherConfigs(rejected, situation{}.broker()); got != want {
 			t.Errorf("%s: %t", rejected, got)
 		}
+	}
+}
+
+func TestBrokersThatAreDownAreFoundWithoutAList(t *testing.T) {
+	listed := []kafkaapi.Broker{{ID: 1}, {ID: 4, Fenced: true}}
+	topics := []kafkaapi.TopicDescription{{Partitions: []kafkaapi.PartitionDescription{{Replicas: []int32{3, 1}}, {Replicas: []int32{3}}}}}
+
+	if down := downBrokers(listed, topics); !slices.Equal(down, []int32{3, 4}) {
+		t.Errorf("The brokers %v count as down", down)
 	}
 }
