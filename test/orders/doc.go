@@ -3,9 +3,11 @@
 // Package orders plans and applies random changes of configs in random orders, without brokers. It tests which writes
 // an apply stops. Tests with real brokers cover how Kafka behaves.
 //
-//	orders_test.go    the three properties
-//	scenario_test.go  the cluster and the resources of a seed
-//	apply_test.go     the plan, and an apply with writes in progress
-//	harm_test.go      the effective values and their harm, without the provider's functions
-//	cluster_test.go   the responses that give the provider its facts
+//	orders_test.go      the three properties
+//	scenario_test.go    the cluster and the resources of a seed
+//	resource_test.go    one resource and its configuration
+//	apply_test.go       the plan, and an apply with writes in progress
+//	harm_test.go        the effective values and their harm, without the provider's functions
+//	cluster_test.go     the fake, and its responses about configs
+//	partitions_test.go  its responses about replicas and records
 package orders
