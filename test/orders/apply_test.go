@@ -3,6 +3,7 @@
 package orders_test
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -20,8 +21,10 @@ type run struct {
 	cluster *cluster
 
 	// now has the writes that have ended. without has none of the apply, but those outside Terraform.
-	now, without world
+	now, without state
 	inProgress   []write
+	// begun has all moves that have reached the cluster, whatever has become of them.
+	begun moves
 }
 
 // fate says what becomes of a write.
@@ -31,35 +34,43 @@ type fate struct {
 }
 
 var (
-	accepted = fate{accept, true}
-	fates    = []fate{accepted, accepted, {reject, false}, {disconnect, true}, {disconnect, false}}
+	accepted     = fate{accept, true}
+	fates        = []fate{accepted, accepted, {reject, false}, {disconnect, true}, {disconnect, false}}
+	fatesOfMoves = fates[:3]
 )
 
-// write has reached the cluster. It waits for its response, or is accepted and not yet shown by all brokers.
+// write has reached the cluster. It waits for its response, or has configs that are accepted and not yet shown by all
+// brokers.
 type write struct {
 	receivedWrite
-	entity acctest.Entity
+	of     *resource
 	fate   fate
 	result <-chan acctest.Diagnostics
 }
 
-// outcomes returns the values that the cluster can have when the writes in progress have ended.
-func (r *run) outcomes() []world {
-	all := []world{r.now}
+// after returns the state with a write.
+func (s state) after(w write) state {
+	return state{s.configs.with(w.of.entity, w.change), s.topics.with(w.moves)}
+}
+
+// outcomes returns the states that the apply has to expect when the writes in progress have ended. A move counts from
+// its beginning, because Kafka may make a part of one that fails.
+func (r *run) outcomes() []state {
+	all := []state{r.now, {r.now.configs, r.now.topics.with(r.begun)}}
 	for _, w := range r.inProgress {
 		for _, failed := range all {
-			all = append(all, failed.with(w.entity, w.change))
+			all = append(all, failed.after(w))
 		}
 	}
 	return all
 }
 
-// fated returns the values that the cluster will have when the writes in progress have ended.
-func (r *run) fated() world {
+// fated returns the state that the cluster will have when the writes in progress have ended.
+func (r *run) fated() state {
 	result := r.now
 	for _, w := range r.inProgress {
 		if w.fate.isMade {
-			result = result.with(w.entity, w.change)
+			result = result.after(w)
 		}
 	}
 	return result
@@ -68,14 +79,14 @@ func (r *run) fated() world {
 // newRun starts the cluster, and gives the resources their states.
 func newRun(t *testing.T, s *scenario) *run {
 	t.Logf("Topics: %+v\nConfigs: %v\nResources: %v", s.topics, s.start, s.resources)
-	r := &run{scenario: s, t: t, cluster: startCluster(t, s), now: s.start, without: s.start}
+	r := &run{scenario: s, t: t, cluster: startCluster(t, s), now: s.initial(), without: s.initial(), begun: moves{}}
 	r.tf = acctest.New(t, acctest.Values{"bootstrap_servers": r.cluster.addresses[:1], "plan_validation": "off"})
 
-	planning, applying := sync.OnceValue(r.tf.Walk), sync.OnceValue(r.tf.ApplyWalk)
+	planning := sync.OnceValue(r.tf.Walk)
 	for _, res := range s.resources {
 		res.state = r.tf.Resource(res.typeName())
-		if res.from != nil {
-			applying().Apply(planning().Plan(res.state, res.block(res.from, false)), nil).NoErrors(t)
+		if !res.isCreate() {
+			planning().Import(res.state, cmp.Or(res.entity.Name, "default")).NoErrors(t)
 		}
 	}
 
@@ -100,36 +111,45 @@ func (r *run) planWithoutReview() {
 	delete(r.tf.Provider, "accept_risks")
 }
 
-var proposal = regexp.MustCompile(`add "([^"]+)" to accept_risks`)
+var proposal = regexp.MustCompile(`add "([^"@]+)[^"]*" to accept_risks`)
 
-// approve makes a plan that passes with the entries that a first one has proposed. An entry would also cover a
-// wrong stop, so most seeds leave out the resources with a risk instead.
-func (r *run) approve() {
+// riskIDs returns the entries that errors propose for accept_risks, sorted and without their dates.
+func riskIDs(errs acctest.Diagnostics) (ids []string) {
+	for _, found := range proposal.FindAllStringSubmatch(errs.String(), -1) {
+		ids = append(ids, found[1])
+	}
+	return slices.Compact(slices.Sorted(slices.Values(ids)))
+}
+
+// approve makes a plan that passes with the entries that a first one has proposed, and returns them. An entry would also
+// cover a wrong stop, so most seeds leave out the resources with a risk instead.
+func (r *run) approve() []string {
 	errs := r.plan()
 	if len(errs) == 0 {
-		return
+		return nil
 	}
 
 	if !r.oneIn(3) {
 		r.resources = slices.DeleteFunc(r.resources, func(res *resource) bool { return len(res.plan.Diagnostics.Errors()) > 0 })
-		r.approve()
-		return
+		return r.approve()
 	}
 
-	var entries []string
-	for _, found := range proposal.FindAllStringSubmatch(errs.String(), -1) {
-		entries = append(entries, found[1])
-	}
-	entries = slices.Compact(slices.Sorted(slices.Values(entries)))
-
+	entries := riskIDs(errs)
 	r.t.Log("Accepted:", entries)
 	r.tf.Provider["accept_risks"] = entries
 	r.plan().NoErrors(r.t)
+	return entries
 }
 
-// makeRoom ends some writes in progress, and always that of the entity of a resource.
+// makeRoom ends some writes in progress, and always those that a resource would wait for: a write of the same configs,
+// and a move, because the provider sends one at a time.
 func (r *run) makeRoom(res *resource) {
-	r.finish(func(w write) bool { return w.entity == res.entity || r.oneIn(2) })
+	r.finish(func(w write) bool {
+		if w.moves != nil {
+			return res.movesReplicas() || r.oneIn(2)
+		}
+		return res.writesConfigs() && w.of.entity == res.entity || r.oneIn(2)
+	})
 }
 
 // begin applies a resource until the cluster gets its write or it ends.
@@ -146,48 +166,95 @@ func (r *run) begin(walk *acctest.Walk, res *resource) (isWritten bool, errs acc
 	case diags := <-result:
 		return false, diags.Errors()
 	case received := <-r.cluster.received:
-		w := write{received, res.entity, pick(r.scenario, fates...), result}
-		r.t.Logf("It writes %v, with the fate %+v", w.change, w.fate)
-		r.inProgress = append(r.inProgress, w)
-
-		if w.fate.isMade {
-			late := r.IntN(liveBrokers)
-			r.cluster.show(w.entity, w.change, func(id int) bool { return id != late && w.entity != acctest.Broker(id) && r.oneIn(2) })
-		}
-		if w.fate == accepted {
-			w.reply <- accept
-		}
+		r.admit(write{receivedWrite: received, of: res, result: result})
 		return true, nil
 	}
 }
 
-// finish gives some writes their fate, and waits for their resources.
+// admit chooses the fate of a write, which is then in progress.
+func (r *run) admit(w write) {
+	if w.moves != nil {
+		w.fate = pick(r.scenario, fatesOfMoves...)
+		r.t.Logf("It moves %v, with the fate %+v", w.moves, w.fate)
+		r.inProgress = append(r.inProgress, w)
+		maps.Copy(r.begun, w.moves)
+		return
+	}
+
+	w.fate = pick(r.scenario, fates...)
+	r.t.Logf("It writes %v, with the fate %+v", w.change, w.fate)
+	r.inProgress = append(r.inProgress, w)
+
+	if e := w.of.entity; w.fate.isMade {
+		late := r.IntN(liveBrokers)
+		r.cluster.show(e, w.change, func(id int) bool { return id != late && e != acctest.Broker(id) && r.oneIn(2) })
+	}
+	if w.fate == accepted {
+		w.reply <- accept
+	}
+
+	// The move that follows must not arrive as the write of the next resource.
+	if w.of.movesReplicas() {
+		r.finish(func(other write) bool { return other.of == w.of })
+	}
+}
+
+// finish ends some writes in progress.
 func (r *run) finish(ends func(write) bool) {
 	var others []write
 	for _, w := range r.inProgress {
-		if !ends(w) {
+		if ends(w) {
+			r.end(w)
+		} else {
 			others = append(others, w)
-			continue
-		}
-
-		if w.fate.isMade {
-			r.cluster.show(w.entity, w.change, allBrokers)
-			r.now = r.now.with(w.entity, w.change)
-		}
-		if w.fate != accepted {
-			w.reply <- w.fate.reply
-		}
-
-		errs := (<-w.result).Errors()
-		r.cluster.setLost(w.entity, false)
-		switch isShown := maps.Equal(r.now[w.entity], r.now.with(w.entity, w.change)[w.entity]); {
-		case w.fate.isMade && len(errs) > 0:
-			r.t.Errorf("The write to %s has failed: %s", w.entity, errs)
-		case !isShown && len(errs) == 0:
-			r.t.Errorf("The write to %s was not made, and has no error", w.entity)
 		}
 	}
 	r.inProgress = others
+}
+
+// end gives a write its fate, and waits for its resource.
+func (r *run) end(w write) {
+	e := w.of.entity
+	if w.fate.isMade {
+		r.complete(w)
+	}
+	if w.fate != accepted || w.moves != nil {
+		w.reply <- w.fate.reply
+	}
+
+	errs := r.await(w)
+	if w.moves == nil {
+		r.cluster.setLost(e, false)
+	}
+
+	switch isShown := w.moves == nil && maps.Equal(r.now.configs[e], r.now.after(w).configs[e]); {
+	case w.fate.isMade && len(errs) > 0:
+		r.t.Errorf("The %s has failed: %s", w.of, errs)
+	case !w.fate.isMade && !isShown && len(errs) == 0:
+		r.t.Errorf("The %s was not made, and has no error", w.of)
+	}
+}
+
+// complete makes all brokers show a write.
+func (r *run) complete(w write) {
+	r.now = r.now.after(w)
+	r.cluster.show(w.of.entity, w.change, allBrokers)
+	r.cluster.showReplicas(r.now.topics)
+}
+
+// await returns the errors of the resource of a write, and accepts the moves that it makes until then.
+func (r *run) await(w write) acctest.Diagnostics {
+	for {
+		select {
+		case diags := <-w.result:
+			return diags.Errors()
+		case w.receivedWrite = <-r.cluster.received:
+			r.t.Logf("The %s moves %v", w.of, w.moves)
+			maps.Copy(r.begun, w.moves)
+			r.complete(w)
+			w.reply <- accept
+		}
+	}
 }
 
 func allWrites(write) bool { return true }
@@ -195,9 +262,9 @@ func allWrites(write) bool { return true }
 // changeOutside changes some values of an entity as an operator does.
 func (r *run) changeOutside(e acctest.Entity) {
 	r.finish(allWrites)
-	change := difference(r.now[e], r.changed(r.now[e]))
+	change := difference(r.now.configs[e], r.changed(r.now.configs[e]))
 	r.t.Logf("An operator writes %v to %s", change, e)
 
 	r.cluster.show(e, change, allBrokers)
-	r.now, r.without = r.now.with(e, change), r.without.with(e, change)
+	r.now.configs, r.without.configs = r.now.configs.with(e, change), r.without.configs.with(e, change)
 }

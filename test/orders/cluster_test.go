@@ -11,25 +11,28 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-// cluster responds to a write, and shows it, only as the test says. It deletes no record.
+// cluster responds to a write, and shows it, only as the test says. It deletes no record, and completes a
+// reassignment and its election at once.
 type cluster struct {
 	addresses []string
-	topics    []topic
 	received  chan receivedWrite
 
-	mu    sync.Mutex
-	shown [liveBrokers]world
+	mu     sync.Mutex
+	shown  [liveBrokers]world
+	topics layout
 	// lost has the entities whose last write got no response.
 	lost map[acctest.Entity]bool
 }
 
-// receivedWrite waits for its reply.
+// receivedWrite changes configs or replicas, and waits for its reply.
 type receivedWrite struct {
 	change values
+	moves  moves
 	reply  chan<- reply
 }
 
@@ -43,7 +46,12 @@ const (
 )
 
 func startCluster(t *testing.T, s *scenario) *cluster {
-	fake, err := kfake.NewCluster(kfake.NumBrokers(liveBrokers))
+	// The fake has the newest requests and the features of Kafka 4.0. Later versions enable eligible leader replicas,
+	// with which Kafka rejects a reset of the default min.insync.replicas (KIP-966).
+	versions := kversion.V4_0_0()
+	kversion.Tip().EachMaxKeyVersion(versions.SetMaxKeyVersion)
+
+	fake, err := kfake.NewCluster(kfake.NumBrokers(liveBrokers), kfake.MaxVersions(versions))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,13 +65,16 @@ func startCluster(t *testing.T, s *scenario) *cluster {
 
 	fake.Control(func(request kmsg.Request) (kmsg.Response, error, bool) {
 		fake.KeepControl()
-		if write, isWrite := request.(*kmsg.IncrementalAlterConfigsRequest); isWrite {
+		switch write := request.(type) {
+		case *kmsg.IncrementalAlterConfigsRequest:
 			response, err := c.alterConfigs(fake, write)
 			return response, err, true
+		case *kmsg.AlterPartitionAssignmentsRequest:
+			return c.reassign(fake, write), nil, true
+		default:
+			response := c.respond(fake.CurrentNode(), request)
+			return response, nil, response != nil
 		}
-
-		response := c.respond(fake.CurrentNode(), request)
-		return response, nil, response != nil
 	})
 	return c
 }
@@ -84,6 +95,9 @@ func allBrokers(int) bool { return true }
 
 // respond returns nil for the requests that the fake answers itself.
 func (c *cluster) respond(broker int32, request kmsg.Request) kmsg.Response {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
 	switch request := request.(type) {
 	case *kmsg.MetadataRequest:
 		return c.metadata(request)
@@ -99,9 +113,6 @@ func (c *cluster) respond(broker int32, request kmsg.Request) kmsg.Response {
 }
 
 func (c *cluster) describeConfigs(broker int32, request *kmsg.DescribeConfigsRequest) kmsg.Response {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
 	response := request.ResponseKind().(*kmsg.DescribeConfigsResponse)
 	for _, asked := range request.Resources {
 		e := acctest.Entity{Type: asked.ResourceType, Name: asked.ResourceName}
@@ -138,7 +149,10 @@ func (c *cluster) synonyms(broker int32, e acctest.Entity, config *config) (all 
 	if e == acctest.ClusterDefault {
 		return all
 	}
-	return append(all, synonym{Name: config.ofBroker, Value: &config.static, Source: kmsg.ConfigSourceDefaultConfig})
+	if value, isSet := c.shown[broker][serverProperties(broker)][config]; isSet {
+		all = append(all, synonym{Name: config.ofBroker, Value: &value, Source: kmsg.ConfigSourceStaticBrokerConfig})
+	}
+	return append(all, synonym{Name: config.ofBroker, Value: &config.builtIn, Source: kmsg.ConfigSourceDefaultConfig})
 }
 
 // alterConfigs returns an error to close the connection.
@@ -156,9 +170,7 @@ func (c *cluster) alterConfigs(fake *kfake.Cluster, request *kmsg.IncrementalAlt
 
 		given := reject
 		if !c.setLost(e, false) {
-			replies := make(chan reply, 1)
-			c.received <- receivedWrite{change, replies}
-			fake.SleepControl(func() { given = <-replies })
+			given = c.receive(fake, receivedWrite{change: change})
 		}
 
 		result := kmsg.IncrementalAlterConfigsResponseResource{ResourceType: e.Type, ResourceName: e.Name}
@@ -173,6 +185,16 @@ func (c *cluster) alterConfigs(fake *kfake.Cluster, request *kmsg.IncrementalAlt
 		response.Resources = append(response.Resources, result)
 	}
 	return response, nil
+}
+
+// receive passes a write to the test, and waits for its reply.
+func (c *cluster) receive(fake *kfake.Cluster, w receivedWrite) (given reply) {
+	replies := make(chan reply, 1)
+	w.reply = replies
+	c.received <- w
+
+	fake.SleepControl(func() { given = <-replies })
+	return given
 }
 
 // setLost records whether the last write of an entity got no response, and returns what was recorded before.

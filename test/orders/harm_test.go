@@ -44,9 +44,12 @@ func difference(from, to values) values {
 
 // effective returns the values that the replica of a topic has on a broker.
 func (w world) effective(topic string, broker int32) values {
+	own, ofBroker := w[acctest.Topic(topic)], w[acctest.Broker(int(broker))]
+	ofCluster, static := w[acctest.ClusterDefault], w[serverProperties(broker)]
+
 	all := values{}
 	for _, c := range configs {
-		all[c] = cmp.Or(w[acctest.Topic(topic)][c], w[acctest.Broker(int(broker))][c], w[acctest.ClusterDefault][c], c.static)
+		all[c] = cmp.Or(own[c], ofBroker[c], ofCluster[c], static[c], c.builtIn)
 	}
 	return all
 }
@@ -71,17 +74,65 @@ func (v values) compactsAfter() int64 {
 	return v.number(compactionLag)
 }
 
-// harms names each harm that a change from one world to another does to a replica or a broker.
-func harms(topics []topic, from, to world) (found []string) {
-	for broker := range int32(liveBrokers) {
-		if rejectsBatches(from.effective("", broker), to.effective("", broker)) {
-			found = append(found, fmt.Sprint("full batches on broker ", broker))
-		}
+// state is the cluster at one moment.
+type state struct {
+	configs world
+	topics  layout
+}
 
-		for _, t := range topics {
-			for kind, happens := range t.harms(broker, from.effective(t.name, broker), to.effective(t.name, broker)) {
-				if happens && slices.Contains(t.replicas, broker) {
-					found = append(found, fmt.Sprintf("%s of %s on broker %d", kind, t.name, broker))
+type damage string
+
+const (
+	oldRecords   damage = "old records"
+	beyondSize   damage = "records beyond size"
+	formerValues damage = "former values"
+	withoutKey   damage = "records without key"
+	largeRecords damage = "large records"
+	fullBatches  damage = "full batches"
+	acks         damage = "acks"
+)
+
+// harm is a damage to one replica. Without a topic, it is one to the broker.
+type harm struct {
+	damage
+	partitionID
+	broker int32
+}
+
+func (h harm) String() string {
+	if h.topic == "" {
+		return fmt.Sprintf("%s on broker %d", h.damage, h.broker)
+	}
+	return fmt.Sprintf("%s of %s-%d on broker %d", h.damage, h.topic, h.number, h.broker)
+}
+
+// isNamedBy reports whether the ID of a risk stands for the harm. A limit that stops producers whatever their records
+// are can have the ID of the resource that sets it.
+func (h harm) isNamedBy(id string) bool {
+	switch h.damage {
+	case fullBatches, acks:
+		return id == "outage:"+h.topic || id == fmt.Sprint("outage:broker/", h.broker) || id == "outage:broker/default"
+	case largeRecords:
+		return id == "outage:"+h.topic
+	default:
+		return id == "data_loss:"+h.topic
+	}
+}
+
+// harms returns each harm that a change from one state to another does to a replica or a broker.
+func harms(from, to state) (found []harm) {
+	for broker := range int32(liveBrokers) {
+		if rejectsBatches(from.configs.effective("", broker), to.configs.effective("", broker)) {
+			found = append(found, harm{damage: fullBatches, broker: broker})
+		}
+	}
+
+	for _, t := range to.topics {
+		for number, p := range t.partitions {
+			id := partitionID{t.name, int32(number)}
+			for _, broker := range p.replicas {
+				for _, d := range damages(from, to, id, broker) {
+					found = append(found, harm{d, id, broker})
 				}
 			}
 		}
@@ -89,19 +140,42 @@ func harms(topics []topic, from, to world) (found []string) {
 	return found
 }
 
-func (t topic) harms(broker int32, was, will values) map[string]bool {
-	leads := broker == t.replicas[0]
-	lacksReplicas := func(v values) bool { return int64(len(t.inSync)) < min(v.number(minInSync), int64(len(t.replicas))) }
+// arrives reports whether a broker gets a replica of a partition, or becomes its leader.
+func arrives(before, after partition, broker int32) bool {
+	return !slices.Contains(before.replicas, broker) || broker == after.leader() && broker != before.leader()
+}
 
-	return map[string]bool{
-		"old records":         will.retention(retentionMs) < min(was.retention(retentionMs), t.oldest.Milliseconds()),
-		"records beyond size": will.retention(retentionBytes) < min(was.retention(retentionBytes), t.bytes()),
-		"former values":       will.compactsAfter() < min(was.compactsAfter(), t.oldest.Milliseconds()),
-		"records without key": was.compactsAfter() == math.MaxInt64 && will.compactsAfter() < math.MaxInt64,
-		"large records":       leads && will.number(maxBytes) < min(was.number(maxBytes), t.recordBytes),
-		"full batches":        rejectsBatches(was, will),
-		"acks":                leads && lacksReplicas(will) && !lacksReplicas(was),
+// damages judges one replica. Clients knew the values of the leader, so those count if the partition arrives at a broker.
+// Each replica deletes by itself, but only a leader rejects records. A limit that rejects full batches is that damage
+// alone, whatever the size of the stored records.
+func damages(from, to state, id partitionID, broker int32) (found []damage) {
+	if broker == downBroker {
+		return nil
 	}
+
+	before, p, source := from.topics.partition(id), to.topics.partition(id), broker
+	if arrives(before, p, broker) {
+		source = before.leader()
+	}
+
+	was, will := from.configs.effective(id.topic, source), to.configs.effective(id.topic, broker)
+	leads := broker == p.leader()
+	lacksReplicas := func(v values) bool { return int64(len(p.inSync())) < min(v.number(minInSync), int64(len(p.replicas))) }
+
+	for d, happens := range map[damage]bool{
+		oldRecords:   will.retention(retentionMs) < min(was.retention(retentionMs), p.oldest.Milliseconds()),
+		beyondSize:   will.retention(retentionBytes) < min(was.retention(retentionBytes), p.bytes()),
+		formerValues: will.compactsAfter() < min(was.compactsAfter(), p.oldest.Milliseconds()),
+		withoutKey:   was.compactsAfter() == math.MaxInt64 && will.compactsAfter() < math.MaxInt64,
+		largeRecords: leads && !rejectsBatches(was, will) && will.number(maxBytes) < min(was.number(maxBytes), p.recordBytes),
+		fullBatches:  (leads || source == broker) && rejectsBatches(was, will),
+		acks:         leads && lacksReplicas(will) && !lacksReplicas(was),
+	} {
+		if happens {
+			found = append(found, d)
+		}
+	}
+	return found
 }
 
 func rejectsBatches(was, will values) bool {

@@ -7,10 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -45,14 +45,64 @@ func eachSeed(t *testing.T, cases string, try func(*testing.T, *scenario) int64)
 	}
 }
 
-func TestApprovedApplyPasses(t *testing.T) {
-	eachSeed(t, "writes beside one in progress", func(t *testing.T, s *scenario) (beside int64) {
-		if s.oneIn(5) {
-			s.topics[0].replicas = append(s.topics[0].replicas, downBroker)
+// expectNamed fails the test unless each harm has its risk.
+func expectNamed(t *testing.T, found []harm, ids []string) {
+	t.Helper()
+	for _, h := range found {
+		if !slices.ContainsFunc(ids, h.isNamedBy) {
+			t.Fatalf("The plan has the risks %q, and none for %s", ids, h)
+		}
+	}
+}
+
+// So a plan without a risk loses no record, and makes no leader reject the stored ones.
+func TestPlanReportsTheHarmOfEachOrder(t *testing.T) {
+	eachSeed(t, "harmful moves", func(t *testing.T, s *scenario) int64 {
+		if !s.oneIn(4) {
+			s.dropHarmfulConfigs()
 		}
 
 		r := newRun(t, s)
-		r.approve()
+		errs := r.plan()
+		ids := riskIDs(errs)
+		if again := riskIDs(r.plan()); !slices.Equal(ids, again) {
+			t.Fatalf("The plan has the risks %q in one order, and %q in another", ids, again)
+		}
+
+		byMoves := s.harmsOfMoves()
+		expectNamed(t, slices.Concat(s.harmsOfConfigs(), byMoves), ids)
+
+		for _, e := range errs {
+			if !proposal.MatchString(e.Detail) || strings.Contains(e.Summary, "not checked") {
+				t.Fatalf("The plan has an error that is no harm: %s", e)
+			}
+		}
+
+		unexplained := slices.DeleteFunc(ids, func(id string) bool {
+			return slices.ContainsFunc(byMoves, func(h harm) bool { return h.isNamedBy(id) })
+		})
+		if len(unexplained) > 0 {
+			s.dropMoves()
+			without := riskIDs(r.plan())
+			if i := slices.IndexFunc(unexplained, func(id string) bool { return !slices.Contains(without, id) }); i >= 0 {
+				t.Fatalf("The plan has %s only with its moves, which do no such harm:\n%s", unexplained[i], errs)
+			}
+		}
+		return int64(len(byMoves))
+	})
+}
+
+func TestApprovedApplyPasses(t *testing.T) {
+	eachSeed(t, "writes beside one in progress", func(t *testing.T, s *scenario) (beside int64) {
+		switch {
+		case s.oneIn(5):
+			s.addDownReplica()
+		case s.oneIn(3) && !s.usesMinimum(): // a balance waits for offline replicas
+			s.leaveMovesToBalance()
+		}
+
+		r := newRun(t, s)
+		entries := r.approve()
 
 		walk := r.tf.ApplyWalk()
 		defer r.finish(allWrites)
@@ -63,7 +113,11 @@ func TestApprovedApplyPasses(t *testing.T) {
 			if isWritten && len(r.inProgress) > 1 {
 				beside++
 			}
+			expectNamed(t, harms(s.initial(), r.fated()), entries)
 		}
+
+		r.finish(allWrites)
+		expectNamed(t, harms(s.initial(), r.now), entries)
 		return beside
 	})
 }
@@ -73,14 +127,14 @@ func TestApprovedApplyPasses(t *testing.T) {
 func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 	eachSeed(t, "stops", func(t *testing.T, s *scenario) (stops int64) {
 		for _, res := range s.resources {
-			res.isUnnamed = res.from == nil && s.oneIn(2)
+			res.isUnnamed = res.isCreate() && s.oneIn(2)
 		}
 
 		r := newRun(t, s)
 		r.planWithoutReview()
 
 		for _, res := range s.resources {
-			if s.oneIn(3) {
+			if res.writesConfigs() && s.oneIn(3) {
 				r.changeOutside(res.entity)
 			}
 		}
@@ -89,7 +143,7 @@ func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 		defer r.finish(allWrites)
 		for _, res := range shuffled(s, s.resources) {
 			r.makeRoom(res)
-			var found []string
+			var found []harm
 			for _, present := range r.outcomes() {
 				found = append(found, r.unreviewedHarms(res, present)...)
 			}
@@ -97,7 +151,7 @@ func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 			switch isWritten, errs := r.begin(walk, res); {
 			case isWritten && len(found) > 0:
 				t.Fatalf("The write was not stopped for %q", found)
-			case isWritten && s.oneIn(6):
+			case isWritten && res.writesConfigs() && s.oneIn(6):
 				r.changeOutside(res.entity)
 			case len(found) == 0:
 				errs.NoErrors(t)
@@ -116,7 +170,7 @@ func TestWriteThatFailsProtectsNothing(t *testing.T) {
 		r := newRun(t, s)
 		r.planWithoutReview()
 
-		walk, hoped := r.tf.ApplyWalk(), s.start
+		walk, hoped := r.tf.ApplyWalk(), s.initial()
 		defer r.finish(allWrites)
 		for _, res := range s.resources {
 			r.makeRoom(res)
@@ -126,7 +180,7 @@ func TestWriteThatFailsProtectsNothing(t *testing.T) {
 			case isWritten && len(found) > 0:
 				t.Fatalf("The write was not stopped for %q", found)
 			case isWritten:
-				hoped = hoped.with(res.entity, change)
+				hoped.configs = hoped.configs.with(res.entity, change)
 			case len(found) > 0 && len(r.unreviewedHarms(res, hoped)) == 0:
 				stops++
 			}
@@ -139,7 +193,7 @@ func TestWriteThatFailsProtectsNothing(t *testing.T) {
 func TestWriteWithoutOutcomeStaysInProgress(t *testing.T) {
 	month := values{retentionMs: days(30)}
 	s := newScenario(1)
-	s.topics = []topic{{name: "orders", replicas: []int32{0}, inSync: []int32{0}, oldest: 10 * day, recordBytes: 100}}
+	s.topics = layout{{name: "orders", partitions: []partition{{replicas: []int32{0}, oldest: 10 * day, recordBytes: 100}}}}
 	s.start = world{acctest.Topic("orders"): month, acctest.ClusterDefault: month}
 	ofDefault, ofTopic := &resource{entity: acctest.ClusterDefault, to: values{}}, &resource{entity: acctest.Topic("orders"), to: values{}}
 	s.resources = []*resource{ofDefault, ofTopic}
@@ -165,20 +219,4 @@ func TestWriteWithoutOutcomeStaysInProgress(t *testing.T) {
 		t.Fatal("The reset counts on a default that Kafka may still remove")
 	}
 	errs.Expect(t, "Risk: data_loss:orders")
-}
-
-// unreviewedHarms returns the harms that a resource would do both to the present values and to those without the apply.
-// The part of an update or a destroy that replaces values of the state is approved, and counts as made.
-func (r *run) unreviewedHarms(res *resource, present world) []string {
-	e := res.entity
-	change, approved := difference(present[e], res.to), values{}
-	if res.from != nil {
-		change = difference(res.from, res.to)
-		approved = maps.Clone(change)
-		maps.DeleteFunc(approved, func(c *config, _ string) bool { return present[e][c] != res.from[c] })
-	}
-
-	result := present.with(e, change)
-	toFormer := harms(r.topics, r.without.with(e, approved), result)
-	return slices.DeleteFunc(harms(r.topics, present.with(e, approved), result), func(harm string) bool { return !slices.Contains(toFormer, harm) })
 }

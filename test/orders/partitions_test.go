@@ -8,12 +8,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
-
-func (c *cluster) indexOf(name string) int {
-	return slices.IndexFunc(c.topics, func(t topic) bool { return t.name == name })
-}
 
 func (c *cluster) metadata(request *kmsg.MetadataRequest) kmsg.Response {
 	response := request.ResponseKind().(*kmsg.MetadataResponse)
@@ -32,11 +29,14 @@ func (c *cluster) metadata(request *kmsg.MetadataRequest) kmsg.Response {
 
 	for _, a := range asked {
 		described := kmsg.MetadataResponseTopic{Topic: a.Topic}
-		if i := c.indexOf(*a.Topic); i < 0 {
+		if i := c.topics.indexOf(*a.Topic); i < 0 {
 			described.ErrorCode = kerr.UnknownTopicOrPartition.Code
 		} else {
-			t := c.topics[i]
-			described.Partitions = []kmsg.MetadataResponseTopicPartition{{Leader: t.replicas[0], Replicas: t.replicas, ISR: t.inSync}}
+			for number, p := range c.topics[i].partitions {
+				described.Partitions = append(described.Partitions, kmsg.MetadataResponseTopicPartition{
+					Partition: int32(number), Leader: p.leader(), Replicas: p.replicas, ISR: p.inSync(), OfflineReplicas: p.offline,
+				})
+			}
 		}
 		response.Topics = append(response.Topics, described)
 	}
@@ -44,34 +44,46 @@ func (c *cluster) metadata(request *kmsg.MetadataRequest) kmsg.Response {
 }
 
 func (c *cluster) listOffsets(request *kmsg.ListOffsetsRequest) kmsg.Response {
-	const latest, newest = -1, -3
-
 	response := request.ResponseKind().(*kmsg.ListOffsetsResponse)
-	for _, asked := range request.Topics {
-		oldest := time.Now().Add(-c.topics[c.indexOf(asked.Topic)].oldest).UnixMilli()
-		found := kmsg.ListOffsetsResponseTopicPartition{Timestamp: time.Now().UnixMilli()}
-
-		switch from := asked.Partitions[0].Timestamp; {
-		case from == latest:
-			found.Offset = records
-		case from == newest:
-			found.Offset = records - 1
-		case from > oldest:
-			found.Offset = records / 2
-		default:
-			found.Timestamp = oldest
+	for _, t := range request.Topics {
+		listed := kmsg.ListOffsetsResponseTopic{Topic: t.Topic}
+		for _, asked := range t.Partitions {
+			found := offsetAt(c.topics.partition(partitionID{t.Topic, asked.Partition}), asked.Timestamp)
+			found.Partition = asked.Partition
+			listed.Partitions = append(listed.Partitions, found)
 		}
-		response.Topics = append(response.Topics,
-			kmsg.ListOffsetsResponseTopic{Topic: asked.Topic, Partitions: []kmsg.ListOffsetsResponseTopicPartition{found}})
+		response.Topics = append(response.Topics, listed)
 	}
 	return response
 }
 
+func offsetAt(p partition, from int64) kmsg.ListOffsetsResponseTopicPartition {
+	const latest, newest = -1, -3
+
+	found := kmsg.ListOffsetsResponseTopicPartition{Timestamp: time.Now().UnixMilli()}
+	switch oldest := time.Now().Add(-p.oldest).UnixMilli(); {
+	case from == latest:
+		found.Offset = records
+	case from == newest:
+		found.Offset = records - 1
+	case from > oldest:
+		found.Offset = records / 2
+	default:
+		found.Timestamp = oldest
+	}
+	return found
+}
+
 func (c *cluster) describeLogDirs(broker int32, request *kmsg.DescribeLogDirsRequest) kmsg.Response {
-	dir := kmsg.DescribeLogDirsResponseDir{Dir: "/data"}
+	dir := kmsg.DescribeLogDirsResponseDir{Dir: "/data", TotalBytes: 1 << 40, UsableBytes: 1 << 39}
 	for _, t := range c.topics {
-		if slices.Contains(t.replicas, broker) {
-			sizes := []kmsg.DescribeLogDirsResponseDirTopicPartition{{Size: t.bytes()}}
+		var sizes []kmsg.DescribeLogDirsResponseDirTopicPartition
+		for number, p := range t.partitions {
+			if slices.Contains(p.replicas, broker) {
+				sizes = append(sizes, kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: int32(number), Size: p.bytes()})
+			}
+		}
+		if sizes != nil {
 			dir.Topics = append(dir.Topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: t.name, Partitions: sizes})
 		}
 	}
@@ -79,4 +91,29 @@ func (c *cluster) describeLogDirs(broker int32, request *kmsg.DescribeLogDirsReq
 	response := request.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 	response.Dirs = append(response.Dirs, dir)
 	return response
+}
+
+// reassign accepts or rejects all partitions of a request.
+func (c *cluster) reassign(fake *kfake.Cluster, request *kmsg.AlterPartitionAssignmentsRequest) kmsg.Response {
+	response, asked := request.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse), moves{}
+	for _, t := range request.Topics {
+		results := kmsg.AlterPartitionAssignmentsResponseTopic{Topic: t.Topic}
+		for _, p := range t.Partitions {
+			asked[partitionID{t.Topic, p.Partition}] = p.Replicas
+			results.Partitions = append(results.Partitions, kmsg.AlterPartitionAssignmentsResponseTopicPartition{Partition: p.Partition})
+		}
+		response.Topics = append(response.Topics, results)
+	}
+
+	if c.receive(fake, receivedWrite{moves: asked}) != accept {
+		response.ErrorCode = kerr.PolicyViolation.Code
+	}
+	return response
+}
+
+// showReplicas makes all brokers describe other replicas.
+func (c *cluster) showReplicas(topics layout) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.topics = topics
 }

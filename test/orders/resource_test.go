@@ -9,10 +9,32 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-// resource goes from one configuration to another. Each is nil if there is none.
+// kind says what a resource changes.
+type kind int
+
+const (
+	ofConfigs kind = iota
+	ofReplicas
+	// ofBoth is the update of a kafka_topic. It writes its configs, and then moves.
+	ofBoth
+	// ofBalance is the create of a kafka_cluster_balance. It chooses its moves itself.
+	ofBalance
+)
+
+// resource goes from one configuration to another.
 type resource struct {
-	entity   acctest.Entity
+	kind   kind
+	entity acctest.Entity
+	// from and to are the configs. Each is nil if there is no configuration.
 	from, to values
+	// moves has the declared replicas of each partition of the topic, which may be the present ones.
+	moves moves
+	// goal is the configuration of a balance.
+	goal acctest.Values
+	// isManaged says that the state has the present replicas.
+	isManaged bool
+	// waits is wait_for_completion.
+	waits bool
 	// isUnnamed says that the plan does not know the entity.
 	isUnnamed bool
 
@@ -20,8 +42,22 @@ type resource struct {
 	plan  *acctest.Plan
 }
 
+func (r *resource) isCreate() bool { return r.from == nil && !r.isManaged }
+
+func (r *resource) writesConfigs() bool { return r.kind == ofConfigs || r.kind == ofBoth }
+
+func (r *resource) movesReplicas() bool { return r.kind != ofConfigs }
+
 func (r *resource) String() string {
 	switch {
+	case r.kind == ofBalance:
+		return fmt.Sprintf("balance with %v", r.goal)
+	case r.kind == ofBoth:
+		return fmt.Sprintf("update of %s from %v to %v and %v", r.entity, r.from, r.to, r.moves)
+	case r.kind == ofReplicas && r.isManaged:
+		return fmt.Sprintf("update of an assignment to %v", r.moves)
+	case r.kind == ofReplicas:
+		return fmt.Sprintf("create of an assignment with %v", r.moves)
 	case r.from == nil:
 		return fmt.Sprintf("create of %s with %v", r.entity, r.to)
 	case r.to == nil:
@@ -32,34 +68,62 @@ func (r *resource) String() string {
 }
 
 func (r *resource) typeName() string {
-	if isTopic(r.entity) {
+	switch {
+	case r.kind == ofBalance:
+		return "kafka_cluster_balance"
+	case r.kind == ofReplicas:
+		return "kafka_topic_assignment"
+	case r.kind == ofBoth:
+		return "kafka_topic"
+	case isTopic(r.entity):
 		return "kafka_topic_config"
+	default:
+		return "kafka_broker_config"
 	}
-	return "kafka_broker_config"
 }
 
 // block returns the configuration with some values.
 func (r *resource) block(declared values, isUnnamed bool) acctest.Values {
-	if declared == nil {
+	if r.kind == ofBalance {
+		return r.goal
+	}
+	if r.writesConfigs() && declared == nil {
 		return nil
 	}
 
-	named := map[string]string{}
-	for c, value := range declared {
-		named[c.nameAt(r.entity)] = value
+	block := r.names(isUnnamed)
+	if r.writesConfigs() {
+		named := map[string]string{}
+		for c, value := range declared {
+			named[c.nameAt(r.entity)] = value
+		}
+		block["config"] = named
 	}
-	block := acctest.Values{"config": named}
 
+	if r.moves != nil {
+		lists := acctest.Values{}
+		for id, replicas := range r.moves {
+			lists[fmt.Sprint(id.number)] = replicas
+		}
+		block["assignment"], block["wait_for_completion"] = lists, r.waits
+	}
+	return block
+}
+
+// names returns the attribute that names the entity.
+func (r *resource) names(isUnnamed bool) acctest.Values {
 	switch id, _ := strconv.Atoi(r.entity.Name); {
+	case r.kind == ofBoth:
+		return acctest.Values{"name": r.entity.Name}
 	case r.entity == acctest.ClusterDefault:
-		return block.With("cluster_default", true)
+		return acctest.Values{"cluster_default": true}
 	case isTopic(r.entity) && isUnnamed:
-		return block.With("topic", acctest.Unknown)
+		return acctest.Values{"topic": acctest.Unknown}
 	case isTopic(r.entity):
-		return block.With("topic", r.entity.Name)
+		return acctest.Values{"topic": r.entity.Name}
 	case isUnnamed:
-		return block.With("broker_id", acctest.Unknown)
+		return acctest.Values{"broker_id": acctest.Unknown}
 	default:
-		return block.With("broker_id", id)
+		return acctest.Values{"broker_id": id}
 	}
 }
