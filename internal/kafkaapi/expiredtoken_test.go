@@ -37,16 +37,19 @@ func fakeWithTokens(t *testing.T, authenticate func() error) *kfake.Cluster {
 
 // A closed connection is no rejection, so the login is repeated.
 func TestClosedConnectionNamesTheExpiryOfTheToken(t *testing.T) {
-	for name, closed := range map[string]error{"in the login": io.EOF, "after the login": nil} {
+	for name, at := range map[string]kmsg.Key{"in the login": kmsg.SASLAuthenticate, "after the login": kmsg.ApiVersions, "later": kmsg.DescribeCluster} {
 		t.Run(name, func(t *testing.T) {
 			var logins atomic.Int32
 			var inSession atomic.Bool
 			fake := fakeWithTokens(t, func() error {
 				logins.Add(1)
-				inSession.Store(closed == nil)
-				return closed
+				if at == kmsg.SASLAuthenticate {
+					return io.EOF
+				}
+				inSession.Store(true)
+				return nil
 			})
-			fake.ControlKey(kmsg.ApiVersions.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			fake.ControlKey(at.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
 				fake.KeepControl()
 				return nil, io.EOF, inSession.Swap(false)
 			})

@@ -148,6 +148,8 @@ func (c *Client) tryAddress(ctx context.Context, address string) addressResult {
 			// The broker has closed the idle connections.
 			c.discardIdle(address)
 			continue
+		case cn != nil && IsClosed(err) && cn.login.expiry() != "":
+			err = c.explainLogin(cn.login, err)
 		case cn != nil:
 			err = c.explainDescribeCluster(ctx, address, err)
 		}

@@ -164,17 +164,14 @@ func tokenLease(token *oauth2.Token) lease[string] {
 // explain returns the error for a failed request. It is a *kafkaapi.Fault if the token endpoint
 // rejected the request, so that the provider does not repeat it.
 func (c *clientCredentials) explain(ctx context.Context, err error) error {
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
 	expiry := ""
 	if end := kafkaapi.TokenExpiry(c.config.EndpointParams.Get("client_assertion")); hasPassed(end) {
 		expiry = "; the client assertion " + expiredAt(end)
 	}
 
 	var failed *oauth2.RetrieveError
-	if !errors.As(err, &failed) || failed.Response == nil {
-		return fmt.Errorf("the token endpoint %s: %w%s", c.config.TokenURL, redactedError{err, c.redact}, expiry)
+	if ctx.Err() != nil || !errors.As(err, &failed) || failed.Response == nil {
+		return c.explainSilence(ctx, err, expiry)
 	}
 	reason := c.redact(describe(failed)) + expiry
 	// The rejection of an expired assertion says nothing against the token that it was exchanged for in time.
@@ -187,6 +184,20 @@ func (c *clientCredentials) explain(ctx context.Context, err error) error {
 	return &kafkaapi.Fault{
 		Kind: "authentication failed", Setting: c.rejectedSetting(failed), Err: kafkaapi.ErrAuthentication,
 		Found: fmt.Sprintf("the token endpoint %s rejected the client %q: %s", c.config.TokenURL, c.config.ClientID, reason),
+	}
+}
+
+// explainSilence returns the error for a request without a response. expiry is the end of it, or empty.
+func (c *clientCredentials) explainSilence(ctx context.Context, err error, expiry string) error {
+	err = cmp.Or(context.Cause(ctx), fmt.Errorf("the token endpoint %s: %w", c.config.TokenURL, redactedError{err, c.redact}))
+	if expiry == "" || errors.Is(err, context.Canceled) {
+		return err
+	}
+
+	// The transport would replace the text of any other error with its own words for a closed connection or a timeout.
+	return &kafkaapi.Fault{
+		Kind: "no access token", Found: err.Error() + expiry, Err: err,
+		Setting: "sasl.oauthbearer.client_assertion_file", Fix: "Check the program that renews the file in {}.",
 	}
 }
 

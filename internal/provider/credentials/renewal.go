@@ -68,14 +68,21 @@ type renewer[T any] struct {
 	fetch func(context.Context) (lease[T], error)
 	// turn has an element during a request. The logins that wait for it share its result, which is in last.
 	turn chan struct{}
-	last atomic.Pointer[renewal[T]]
-	held atomic.Pointer[lease[T]]
+	last renewal[T]
+	// requests counts the results that last has had.
+	requests atomic.Int64
+	held     atomic.Pointer[lease[T]]
 }
 
 // renewal is the result of one request.
 type renewal[T any] struct {
 	value T
 	err   error
+}
+
+// isFinal reports whether another request would have the same result.
+func (r *renewal[T]) isFinal() bool {
+	return r.err == nil || errors.Is(r.err, kafkaapi.ErrAuthentication)
 }
 
 func newRenewer[T any](e expiring, fetch func(context.Context) (lease[T], error)) *renewer[T] {
@@ -119,9 +126,10 @@ func (r *renewer[T]) get(ctx context.Context) (T, error) {
 	return r.renew(ctx) // the lease has ended during the wait, and the issuer may only be slow
 }
 
-// renew returns the result of a new request, or of the one that another login has just made.
+// renew returns the result of a new request, or of the one that another login has just made. If that one fails
+// temporarily, the logins that have waited for it share one more.
 func (r *renewer[T]) renew(ctx context.Context) (value T, err error) {
-	before := r.last.Load()
+	before := r.requests.Load()
 	select {
 	case r.turn <- struct{}{}:
 		defer func() { <-r.turn }()
@@ -131,13 +139,14 @@ func (r *renewer[T]) renew(ctx context.Context) (value T, err error) {
 	if held := r.held.Load(); held.isFresh() {
 		return held.value, nil
 	}
-	if last := r.last.Load(); last != before {
-		return last.value, last.err
+	if awaited := r.requests.Load() - before; awaited > 1 || awaited == 1 && r.last.isFinal() {
+		return r.last.value, r.last.err
 	}
 
 	// If this login is cancelled or runs out of time, the next one makes its own request.
 	if value, err = r.request(ctx); err == nil || ctx.Err() == nil {
-		r.last.Store(&renewal[T]{value, err})
+		r.last = renewal[T]{value, err}
+		r.requests.Add(1)
 	}
 	return value, err
 }

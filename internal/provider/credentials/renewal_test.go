@@ -23,6 +23,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/credentials/ec2rolecreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/logincreds"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/oauth2"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -376,7 +378,11 @@ func TestLoginsShareOneRequestForAToken(t *testing.T) {
 						t.Errorf("got %q, %v, want %s", token, err, want)
 					}
 				})
-				if got := endpoint.requests.Load(); got != round+1 {
+				each := int32(1)
+				if want == "503" {
+					each = 2
+				}
+				if got := endpoint.requests.Load(); got != each*(round+1) {
 					t.Errorf("%s: %d requests in %d rounds of logins", want, got, round+1)
 				}
 			}
@@ -400,11 +406,66 @@ func TestLoginsShareOneRequestForAWSCredentials(t *testing.T) {
 						t.Errorf("got the key %q and %v, want the error %v", got.AccessKeyID, err, failure)
 					}
 				})
-				if got := requests.Load(); got != round+1 {
+				each := int32(1)
+				if failure != nil {
+					each = 2
+				}
+				if got := requests.Load(); got != each*(round+1) {
 					t.Errorf("with the error %v: %d requests in %d rounds of logins", failure, got, round+1)
 				}
 			}
 		})
+	}
+}
+
+// The logins at several bootstrap servers wait for the first request, and one of them is enough.
+func TestLoginsThatWaitOutlastOneTemporaryFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		endpoint := new(memoryEndpoint)
+		endpoint.respond = slowly(func(r *http.Request) (*http.Response, error) {
+			if endpoint.requests.Load() == 1 {
+				return responds(http.StatusServiceUnavailable, "")(r)
+			}
+			return grants("second", 100)(r)
+		})
+		s := endpoint.source(t, nil)
+
+		var failures atomic.Int32
+		together(func() {
+			if _, err := logIn(t, s); err != nil {
+				failures.Add(1)
+			}
+		})
+		if failures.Load() != 1 || endpoint.requests.Load() != 2 {
+			t.Errorf("%d logins have failed after %d requests", failures.Load(), endpoint.requests.Load())
+		}
+	})
+}
+
+// The transport has words of its own for a closed connection and for a timeout.
+func TestClientNamesTheExpiryOfAnAssertionWithoutAResponse(t *testing.T) {
+	closes := func(*http.Request) (*http.Response, error) { return nil, io.EOF }
+	for name, respond := range map[string]responder{"closed": closes, "slow": slowly(closes)} {
+		broker, err := kfake.NewCluster(kfake.NumBrokers(1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(broker.Close)
+		broker.ControlKey(kmsg.SASLHandshake.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			broker.KeepControl()
+			return r.ResponseKind(), nil, true
+		})
+
+		tokens := (&memoryEndpoint{respond: respond}).source(t, tokenFile(t, jwt(-time.Minute)))
+		client := kafkaapi.NewClient(kafkaapi.Options{
+			BootstrapServers: broker.ListenAddrs(), RequestTimeout: 500 * time.Millisecond,
+			SASL: &kafkaapi.SASL{Mechanism: kafkaapi.MechanismOAuthBearer, Tokens: tokens},
+		})
+		t.Cleanup(func() { _ = client.Close() })
+
+		if _, err := client.Cluster(t.Context()); !strings.Contains(fmt.Sprint(err), "the client assertion expired at") {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
 
