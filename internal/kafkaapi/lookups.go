@@ -52,10 +52,14 @@ func (c *Client) askLeaders(ctx context.Context, topics []TopicDescription, time
 	return calls
 }
 
-// logEnd is the time of a lookup for the end of the log on the disk. sarama.OffsetNewest gives the high watermark.
-const logEnd = math.MinInt64
+const (
+	// logEnd is the time of a lookup for the end of the log on the disk. sarama.OffsetNewest gives the high watermark.
+	logEnd = math.MinInt64 + iota
+	// replicaStart is that for the first offset of any replica. Only the leader answers sarama.OffsetOldest.
+	replicaStart
+)
 
-// debuggingReplica gets the end of the log for sarama.OffsetNewest. It needs the same permission as a consumer.
+// debuggingReplica gets the end of the log for sarama.OffsetNewest, and an answer from followers. It needs the same permission as a consumer.
 const debuggingReplica = -2
 
 // askLeader sends lookups to one broker, and repeats those that its reader of tiered storage has rejected.
@@ -91,9 +95,13 @@ func (c *Client) listOffsets(ctx context.Context, leader int32, lookups []lookup
 
 	var request sarama.OffsetRequest
 	for _, l := range lookups {
-		if l.at == logEnd {
+		switch l.at {
+		case logEnd:
 			request.SetReplicaID(debuggingReplica)
 			l.at = sarama.OffsetNewest
+		case replicaStart:
+			request.SetReplicaID(debuggingReplica)
+			l.at = sarama.OffsetOldest
 		}
 		request.AddBlock(l.topic, l.partition, l.at, 1)
 	}

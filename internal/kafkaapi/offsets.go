@@ -134,6 +134,21 @@ func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
 	return r.prefetched[maxAge]
 }
 
+// FirstOffsetsAt returns the first offsets of the replicas on one broker, which may be a follower. It leaves out the
+// partitions that it cannot read.
+func (c *Client) FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) map[int32]int64 {
+	var call leaderCall
+	call.err = c.listOffsets(ctx, broker, convert(partitions, func(p int32) lookup { return lookup{topic, p, replicaStart} }), &call.response)
+
+	first := make(map[int32]int64, len(partitions))
+	for _, p := range partitions {
+		if block, err := blockOf(&call, topic, p); err == nil {
+			first[p] = block.Offset
+		}
+	}
+	return first
+}
+
 // readOffsets repeats the requests for topics whose leaders have just changed.
 func (c *Client) readOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
 	found := make(map[string]TopicOffsets, len(requests))

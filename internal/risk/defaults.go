@@ -102,12 +102,16 @@ func sortedLosses(ofTopics []Finding) (risks []Finding, noted map[string][]Findi
 		}
 	}
 
-	harms := slices.Concat(unread, read)
+	return append(withSharedSummary(slices.Concat(unread, read), "Records of more topics may be deleted"), unchecked...), noted
+}
+
+// withSharedSummary gives the harms of topics after the first ones one summary, so that Terraform folds them.
+func withSharedSummary(harms []Finding, summary string) []Finding {
 	for i := shownTopics; i < len(harms); i++ {
 		f := harms[i]
-		harms[i] = Harm(f.Risk, f.Object, "Records of more topics may be deleted", fmt.Sprintf("Topic %q: %s", f.Object, f.Detail))
+		harms[i] = Harm(f.Risk, f.Object, summary, fmt.Sprintf("Topic %q: %s", f.Object, f.Detail))
 	}
-	return append(harms, unchecked...), noted
+	return harms
 }
 
 // appliesTo returns the end of a default's note: the topics whose notes it replaces, and what those did not check.

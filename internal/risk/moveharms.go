@@ -31,6 +31,7 @@ func (m Moved) Loss() Loss {
 			}
 			loss.causes[i].partitions = union(loss.causes[i].partitions, r.partitions())
 			loss.wayOut.add(r, edits, effect.Difference)
+			loss.wayOut.hasCopy = loss.wayOut.hasCopy || r.IsCopy
 			loss.wayOut.mayHaveDeleted = loss.wayOut.mayHaveDeleted || !r.IsCopy && len(judge(onlyMove(edits))) > 0
 		}
 	}
@@ -54,6 +55,9 @@ func (m Moved) RecordLimits() RecordLimits {
 	}
 	return limits
 }
+
+// ofDefault is the object of the risks of the cluster default.
+const ofDefault = "broker/default"
 
 // Outage judges the values of a new first replica that stop producers whichever records they write. capped is that of
 // Replication.
@@ -81,7 +85,7 @@ func (m Moved) Outage(capped bool) (findings []Finding) {
 		for edits, effect := range added(r.Inheritance, r.To, minimum, Effect.isSame) {
 			object, configs := m.Topic, withoutMove(edits)
 			if len(configs) == 1 && configs[0].Level == DefaultLevel && slices.ContainsFunc(minimum(configs), effect.isSame) {
-				object = "broker/default" // only an apply gets here, and its plan had this ID
+				object = ofDefault // only an apply gets here, and its plan had this ID
 			}
 			report(object, r, edits, effect)
 		}
@@ -129,47 +133,6 @@ func valuesOf(broker int32, partitions []int32) string {
 	return fmt.Sprintf("partitions %s get the values of broker %d", display.SomeIDs(partitions), broker)
 }
 
-// wayOut has the remedy for harmful moves. Its zero value has none.
-type wayOut struct {
-	// keys are the broker configs that differ.
-	keys      []string
-	ofBalance bool
-	// mayHaveDeleted says that a follower which is to lead has had the harmful value for some time.
-	mayHaveDeleted bool
-}
-
-// add notes the configs of a harm in which the brokers of a route differ. After a move has begun, it is too late for that.
-func (w *wayOut) add(r routed, edits []Edit, difference string) {
-	for _, key := range movedKeys {
-		differs := r.value(r.Origin, key, edits) != r.value(r.Origin, key, withoutMove(edits))
-		if differs && !r.HasBegun && strings.Contains(difference, key) {
-			w.keys, w.ofBalance = union(w.keys, []string{BrokerKey(key)}), w.ofBalance || r.OfBalance
-		}
-	}
-}
-
-// line begins with a line break, or is empty.
-func (w *wayOut) line() string {
-	if len(w.keys) == 0 {
-		return ""
-	}
-
-	const (
-		align   = "Give the topic or that broker the present value in an earlier apply, or "
-		deleted = "The follower may have deleted these records already, and another value does not restore them. "
-	)
-	remedy := align + "choose another broker."
-	switch {
-	case w.mayHaveDeleted && w.ofBalance:
-		remedy = deleted + "Add its broker to demoted, or the topic to keep."
-	case w.mayHaveDeleted:
-		remedy = deleted + "Choose another first replica."
-	case w.ofBalance:
-		remedy = align + "use keep or cordoned."
-	}
-	return fmt.Sprintf("\nThe brokers differ in %s. %s", display.AllNames(w.keys), remedy)
-}
-
 // MoveFindings joins the losses of all topics of a change as DefaultFindings does. One note of each kind stands for all.
 func MoveFindings(ofTopics []Finding) []Finding {
 	findings, noted := sortedLosses(ofTopics)
@@ -181,6 +144,27 @@ func MoveFindings(ofTopics []Finding) []Finding {
 		findings = append(findings, note)
 	}
 	return findings
+}
+
+// MoveOutages is MoveFindings for the findings about new first replicas.
+func MoveOutages(ofTopics []Finding) []Finding {
+	var harms, others []Finding
+	for _, f := range ofTopics {
+		if f.IsNote() || f.IsNotChecked() || f.Object == ofDefault {
+			others = append(others, f)
+		} else {
+			harms = append(harms, f)
+		}
+	}
+	return append(withSharedSummary(harms, "More topics will reject their producers"), others...)
+}
+
+// FollowerMayDelete returns the note for a loss that the configs of a resource prevent if they arrive in time.
+func (l Loss) FollowerMayDelete() Finding {
+	note := Note("Follower may delete records before it leads", fmt.Sprintf("For topic %q, %s The planned configs protect only the records "+
+		"that this broker still has at the apply. Apply the configs first, and then move its replica away and back.", l.Topic, l.Causes()))
+	note.Object = l.Topic
+	return note
 }
 
 // MovesNotRead returns the note for moves whose configs could not be read.

@@ -75,6 +75,16 @@ type Moved struct {
 	Moves []Move
 }
 
+// BeforeOwnConfigs returns the planned moves without a copy that follow a change of configs by their own resource, as if
+// nothing else changed.
+func (m Moved) BeforeOwnConfigs() Moved {
+	m.Moves = slices.DeleteFunc(slices.Clone(m.Moves), func(move Move) bool {
+		return move.IsCopy || !m.Planned.isMove() || m.canOccur([]Edit{{Level: MoveLevel, Request: move.Request}})
+	})
+	m.Others = nil
+	return m
+}
+
 // routed is the view of the moves of one route. For the rules, they are one more edit of the topic at the origin.
 type routed struct {
 	Inheritance

@@ -47,7 +47,7 @@ func ordersOn23(configs string, more ...fakePartition) fact {
 func movedLossCases() cases {
 	short := given{ordersOn23(""), brokerHas(1, oneDay)}
 	loss := want{harm("data_loss:orders", "retention.ms: 7 days -> 1 day (partition 0 gets the values of broker 1)", "20 records",
-		"The brokers differ in log.retention.ms", "choose another broker")}
+		"The cause is log.retention.ms", "choose another broker")}
 	noRecords := []request{readOffsets, readOffsetsByTime, readGroups, readSizes, readLogs}
 	empty := fakePartition{}.on(2, 3)
 
@@ -100,7 +100,8 @@ func movedLossCases() cases {
 			"the offsets": {
 				given: short.and(denied(readOffsets)), change: away(1, 2), want: want{unchecked("unread_data_loss:orders", reasonFor(readOffsets), "broker 1")},
 			},
-			"the topic":  {given: short.and(denied(readTopicConfigs)), change: away(1, 2), want: want{passesWithout(readTopicConfigs)}},
+			"the topic": {given: short.and(denied(readTopicConfigs)), change: move([]int32{2, 1}, 1, 2), want: want{passesWithout(readTopicConfigs)}},
+			"the topic, which the check of a copy reports": {given: short.and(denied(readTopicConfigs)), change: away(1, 2)},
 			"the target": {given: short.and(down(1)), change: away(1, 2), want: want{note("Plan passes without", `topic "orders"`)}, unsent: noRecords},
 		},
 	}
@@ -141,6 +142,16 @@ func movedLossTogetherCases() cases {
 	all.harm["another resource sets the value"] = scenario{given: short, earlier: []Change{setTopic("orders", "retention.ms=604800000")}, change: away(1, 2), want: loss}
 	all.harm["its resource sets another config"] = scenario{given: short, earlier: []Change{other}, change: away(1, 2).by(other.Request), want: loss}
 	all.beside["its resource sets the value first"] = scenario{given: short, earlier: []Change{pin}, change: away(1, 2).by(pin.Request)}
+
+	follower := records(20, 3*day).on(2, 1)
+	reordered := func(p fakePartition, w want) scenario {
+		return scenario{given: short.and(topic("orders", "", p)), earlier: []Change{pin}, change: move([]int32{2, 1}, 1, 2).by(pin.Request), want: w}
+	}
+	all.beside["the follower has no such records"] = reordered(records(20, time.Hour).on(2, 1), nil)
+	all.beside["the follower still has the records"] = reordered(follower, want{note("Follower may delete records")})
+	follower.deletedAt = map[int32]int64{1: 20}
+	all.harm["the follower has deleted the records"] = reordered(follower, want{harm("data_loss:orders", "deleted these records already")})
+
 	all.beside["a discarded move"] = scenario{given: equal, earlier: []Change{away(1, 2).by("discarded")}, change: setBroker(1, oneDay)}
 	all.beside["the move has reported it"] = scenario{given: short, earlier: []Change{away(1, 2)}, change: setBroker(1, "log.retention.ms=172800000")}
 	return all
@@ -150,7 +161,7 @@ func movedLimitCases() cases {
 	large := records(20, time.Second).on(2, 3).ofBytes(300_000)
 	equal := given{topic("orders", "", large)}
 	small := equal.and(brokerHas(1, smallLimit))
-	rejects := want{harm("outage:orders", "max.message.bytes: 1.0 MiB -> 98 KiB (partition 0 gets the values of broker 1)", "differ in message.max.bytes")}
+	rejects := want{harm("outage:orders", "max.message.bytes: 1.0 MiB -> 98 KiB (partition 0 gets the values of broker 1)", "The cause is message.max.bytes")}
 	lagging := func(to ...int32) *Moves {
 		return &Moves{ByTopic: map[string][]risk.Move{"orders": risk.MovesOf(0, 2, []int32{2, 1, 3}, to, []int32{2, 1})}}
 	}

@@ -30,7 +30,9 @@ type fakePartition struct {
 	// recordBytes is 100 by default.
 	recordBytes int64
 	// local is the first offset that is not only in tiered storage.
-	local          int64
+	local int64
+	// deletedAt has the records that followers have deleted, by broker.
+	deletedAt      map[int32]int64
 	endsWithMarker bool
 	producers      []kafkaapi.Producer
 }
@@ -145,6 +147,14 @@ func (c *fakeCluster) Producers(_ context.Context, _ int32, topic string, partit
 		producers[id] = c.topics[topic].partitions[id].producers
 	}
 	return producers, nil
+}
+
+func (c *fakeCluster) FirstOffsetsAt(_ context.Context, broker int32, topic string, partitions []int32) map[int32]int64 {
+	first := map[int32]int64{}
+	for _, id := range partitions {
+		first[id] = c.topics[topic].partitions[id].deletedAt[broker]
+	}
+	return first
 }
 
 type fakeOffsets struct{ *fakeCluster }

@@ -38,7 +38,7 @@ func (f *Facts) MovedTopics(ctx context.Context, moves map[string][]risk.Move, p
 
 	found := movedTopics{topics: map[string]risk.Moved{}, unread: map[string]error{}}
 	for i, name := range names {
-		if errs[i] != nil && !errors.Is(errs[i], kafkaapi.ErrUnknownTopic) {
+		if needsNote(errs[i], moves[name]) {
 			found.unread[name] = errs[i]
 		}
 
@@ -48,6 +48,16 @@ func (f *Facts) MovedTopics(ctx context.Context, moves map[string][]risk.Move, p
 		found.topics[name] = topic
 	}
 	return found
+}
+
+// needsNote reports whether no other message says that the configs of a moved topic cannot be read. The balance and the
+// check of min.insync.replicas for a copy name a missing permission themselves.
+func needsNote(err error, moves []risk.Move) bool {
+	isReported := func(m risk.Move) bool { return m.OfBalance || m.IsCopy && m.Replicas > 0 }
+	if errors.Is(err, kafkaapi.ErrNotAuthorized) {
+		return !slices.ContainsFunc(moves, isReported)
+	}
+	return err != nil && !errors.Is(err, kafkaapi.ErrUnknownTopic)
 }
 
 // movedTopic returns a topic with the moves whose values can be read. The error says why others are missing.
@@ -92,18 +102,14 @@ func (f *Facts) brokersOfMoves(ctx context.Context, moves map[string][]risk.Move
 		}
 	}
 
-	var mu sync.Mutex
-	var reading sync.WaitGroup
-	found := make(map[int32]brokerLayers, len(topicAt))
-	for id, topic := range topicAt {
-		reading.Go(func() {
-			layers := f.sharedLayers(ctx, topic, id)
-			mu.Lock()
-			defer mu.Unlock()
-			found[id] = layers
-		})
+	ids := slices.Collect(maps.Keys(topicAt))
+	layers := make([]brokerLayers, len(ids))
+	kafkaapi.EachBroker(ids, func(i int, id int32) { layers[i] = f.sharedLayers(ctx, topicAt[id], id) })
+
+	found := make(map[int32]brokerLayers, len(ids))
+	for i, id := range ids {
+		found[id] = layers[i]
 	}
-	reading.Wait()
 	return found
 }
 

@@ -68,7 +68,11 @@ func arrivals(ctx context.Context, f *Facts, c withMoves, topic string) risk.Arr
 func movedLoss(ctx context.Context, f *Facts, c withMoves) []risk.Finding {
 	moved := c.moved(ctx, f)
 	findings := risk.MoveFindings(judgeEach(moved.topics, func(_ string, topic risk.Moved) []risk.Finding {
-		return judgeLoss(ctx, f, topic.Loss())
+		findings := judgeLoss(ctx, f, topic.Loss())
+		if slices.ContainsFunc(findings, func(found risk.Finding) bool { return !found.IsNote() }) {
+			return findings
+		}
+		return append(findings, lossOfFollowers(ctx, f, topic)...)
 	}))
 
 	if topics := slices.Sorted(maps.Keys(moved.unread)); len(topics) > 0 {
@@ -78,7 +82,7 @@ func movedLoss(ctx context.Context, f *Facts, c withMoves) []risk.Finding {
 }
 
 func movedLimits(ctx context.Context, f *Facts, c withMoves) []risk.Finding {
-	return judgeEach(c.moved(ctx, f).topics, func(_ string, topic risk.Moved) []risk.Finding {
+	return risk.MoveOutages(judgeEach(c.moved(ctx, f).topics, func(_ string, topic risk.Moved) []risk.Finding {
 		return append(topic.Outage(f.kafka.CapsMinInSync()), judgeLimits(ctx, f, topic.RecordLimits())...)
-	})
+	}))
 }

@@ -91,7 +91,15 @@ func TestStoppedMoveCountsForNoWrite(t *testing.T) {
 }
 
 func TestManyHarmedTopicsShareASummary(t *testing.T) {
-	g, moves := given{brokerHas(1, oneDay)}, &Moves{ByTopic: map[string][]risk.Move{}}
+	for _, configs := range []string{oneDay, "message.max.bytes=1000"} {
+		expectSharedSummary(t, given{brokerHas(1, configs)})
+	}
+}
+
+// expectSharedSummary moves 500 topics to broker 1.
+func expectSharedSummary(t *testing.T, g given) {
+	t.Helper()
+	moves := &Moves{ByTopic: map[string][]risk.Move{}}
 	for i := range 500 {
 		name := fmt.Sprint("topic-", i)
 		g, moves.ByTopic[name] = g.and(topic(name, "", records(1, 3*day).on(2))), risk.MovesOf(0, 2, []int32{2}, []int32{1}, []int32{2})

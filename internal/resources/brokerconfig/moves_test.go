@@ -102,6 +102,25 @@ func TestTopicWritesItsRetentionBeforeItMoves(t *testing.T) {
 	}
 }
 
+func TestTopicCannotRestoreWhatItsFollowerHasDeleted(t *testing.T) {
+	h, topic := newHarness(t), testbed.UniqueName(t)
+	config := values{"name": topic, "assignment": values{"0": []int32{2, 1}}, "config": configs{}}
+	r := h.Create("kafka_topic", config)
+	t.Cleanup(func() { h.Cluster.DeleteTopic(t, topic) })
+	h.produceOld(topic, 20, threeDays)
+	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.retention.ms": oneDay})
+	h.Provider["fail_on_risks"] = []string{"data_loss"}
+
+	pinned := config.With("assignment", values{"0": []int32{1, 2}}).With("config", configs{"retention.ms": oneWeek})
+	h.WaitFor("the follower to delete its records", func(context.Context) error {
+		if said := h.Plan(r, pinned).Diagnostics; len(said.Errors()) == 0 {
+			return fmt.Errorf("the plan passes: %s", said)
+		}
+		return nil
+	})
+	h.Plan(r, pinned).Diagnostics.Errors().One(t).Expect(t, "deleted these records already", "Risk: data_loss:"+topic)
+}
+
 func TestMoveAddsUpWithConfigsInEveryOrder(t *testing.T) {
 	h, topic := newMoveHarness(t, []int32{2, 3})
 	own := h.Create(topicConfig, values{"topic": topic, "config": configs{"retention.ms": oneWeek}})

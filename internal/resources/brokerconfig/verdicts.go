@@ -181,7 +181,7 @@ func (all verdicts) rejectedBySome(planned configs.Planned, changed []int32) err
 
 	how := "in an apply of its own, or list that resource in the depends_on of the cluster default."
 	if planned.Destroys { // Terraform destroys a resource before it changes those that it depends on
-		how = "in an apply of its own."
+		how = "in an apply of its own, which keeps the cluster default."
 	}
 	return &configs.RejectionError{
 		Rejected: rejectionOf(all[0].err),

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+)
+
+// wayOut has the remedy for harmful moves. Its zero value has none.
+//
+// It does not advise a higher value on the broker. The plan would then no longer see that the followers there, of any
+// topic, have deleted records.
+type wayOut struct {
+	// keys are the broker configs that differ.
+	keys      []string
+	ofBalance bool
+	// hasCopy says that a new replica does the harm even if it does not lead.
+	hasCopy bool
+	// mayHaveDeleted says that a follower which is to lead has the harmful value now.
+	mayHaveDeleted bool
+}
+
+// add notes the configs of a harm in which the brokers of a route differ. After a move has begun, it is too late for that.
+func (w *wayOut) add(r routed, edits []Edit, difference string) {
+	for _, key := range movedKeys {
+		differs := r.value(r.Origin, key, edits) != r.value(r.Origin, key, withoutMove(edits))
+		if differs && !r.HasBegun && strings.Contains(difference, key) {
+			w.keys, w.ofBalance = union(w.keys, []string{BrokerKey(key)}), w.ofBalance || r.OfBalance
+		}
+	}
+}
+
+// line begins with a line break, or is empty.
+func (w *wayOut) line() string {
+	if len(w.keys) == 0 {
+		return ""
+	}
+
+	avoid := "choose another broker"
+	switch {
+	case w.ofBalance && w.hasCopy:
+		avoid = "use keep or cordoned"
+	case w.ofBalance:
+		avoid = "use keep or demoted"
+	}
+
+	cause := "\nThe cause is " + display.AllNames(w.keys) + " at that broker"
+	if w.mayHaveDeleted {
+		return fmt.Sprintf("%s, which may have deleted these records already. Another value does not restore them, so %s. "+
+			`Or see "Moves between brokers that differ" in the guide "Stop harmful changes".`, cause, avoid)
+	}
+	return fmt.Sprintf("%s. Give the topic the present value in an earlier apply, or %s.", cause, avoid)
+}
