@@ -65,10 +65,11 @@ func (r rules) validateAtEachBroker(ctx context.Context, planned configs.Planned
 	if !complete {
 		topics, _ = r.Run.Kafka.AllTopics(ctx) // they only name brokers in a warning
 	}
+	var down verdicts
 	for _, id := range downBrokers(brokers, topics) {
-		all = append(all, verdict{id: id, err: &kafkaapi.BrokerError{Broker: id}})
+		down = append(down, verdict{id: id, err: &kafkaapi.BrokerError{Broker: id}})
 	}
-	return all, nil
+	return slices.Concat(all, down), nil
 }
 
 // downBrokers returns the IDs of the brokers that are down, ascending. Before Kafka 4.0, the cluster does not list them,
