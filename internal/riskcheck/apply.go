@@ -24,6 +24,7 @@ type ApplyFacts struct {
 	Start *Facts
 
 	writes writeRecord
+	silent silentBrokers
 
 	mu      sync.Mutex
 	recent  *Facts
@@ -36,7 +37,7 @@ func (a *ApplyFacts) Recent() *Facts {
 	defer a.mu.Unlock()
 
 	if now := time.Now(); !now.Before(a.expires) {
-		a.recent = &Facts{kafka: a.Start.kafka, settings: a.Start.settings, changes: a.Start.changes, isRecent: true}
+		a.recent = &Facts{kafka: a.Start.kafka, settings: a.Start.settings, changes: a.Start.changes, apply: a}
 		a.expires = now.Add(maxFactAge)
 	}
 	return a.recent

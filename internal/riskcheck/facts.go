@@ -17,8 +17,8 @@ type Facts struct {
 	// kafka is nil while the cluster's address is unknown. No reader is called then.
 	kafka    cluster
 	settings Settings
-	// isRecent says that these are the short-lived facts of ApplyFacts.Recent.
-	isRecent bool
+	// apply is nil unless these are its recent facts.
+	apply *ApplyFacts
 
 	changes      *plannedChanges
 	replacements plannedReplacements

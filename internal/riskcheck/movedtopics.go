@@ -25,14 +25,15 @@ type movedTopics struct {
 // judge, and assumed counts as made before it. Moves between brokers that are and stay equal need no request for their topic.
 func (f *Facts) MovedTopics(ctx context.Context, moves map[string][]risk.Move, planned, assumed risk.Edit, earlier earlierChanges) movedTopics {
 	moves = withoutMoves(moves, func(m risk.Move) bool { return !planned.Reaches(m.To) })
-	moves = withoutMoves(moves, staysEqual(f.brokersOfMoves(ctx, moves), editedBrokers(planned, earlier)))
+	brokers, edited := f.brokersOfMoves(ctx, moves), editedBrokers(planned, earlier)
+	moves = withoutMoves(moves, staysEqual(brokers, edited))
 	names := f.withoutCreated(ctx, slices.Sorted(maps.Keys(moves)))
 
 	// All topics are read at the same time, so that they share their requests.
 	topics, errs := make([]risk.Moved, len(names)), make([]error, len(names))
 	var reading sync.WaitGroup
 	for i, name := range names {
-		reading.Go(func() { topics[i], errs[i] = f.movedTopic(ctx, kafkaapi.Topic(name), moves[name]) })
+		reading.Go(func() { topics[i], errs[i] = f.movedTopic(ctx, kafkaapi.Topic(name), moves[name], brokers, edited) })
 	}
 	reading.Wait()
 
@@ -60,8 +61,10 @@ func needsNote(err error, moves []risk.Move) bool {
 	return err != nil && !errors.Is(err, kafkaapi.ErrUnknownTopic)
 }
 
-// movedTopic returns a topic with the moves whose values can be read. The error says why others are missing.
-func (f *Facts) movedTopic(ctx context.Context, entity kafkaapi.Entity, moves []risk.Move) (topic risk.Moved, err error) {
+// movedTopic returns a topic with the moves that can change a config. The error says why the values of others are missing.
+func (f *Facts) movedTopic(
+	ctx context.Context, entity kafkaapi.Entity, moves []risk.Move, brokers map[int32]brokerLayers, edited []int32,
+) (topic risk.Moved, err error) {
 	options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.LayerKeys()}
 	described := f.kafka.DescribeConfigs(ctx, []kafkaapi.Entity{entity}, options)[0]
 	if described.Err != nil {
@@ -71,18 +74,37 @@ func (f *Facts) movedTopic(ctx context.Context, entity kafkaapi.Entity, moves []
 	base := layersOf(described)
 	topic.Inheritance = risk.Inheritance{Topic: entity.Name, Dialect: f.ConfigDialect(), Own: base[risk.TopicLevel], Brokers: map[int32]risk.Layers{}}
 
-	var missing []int32
+	// These have all values that the topic inherits, also if a broker has described the topic in its place.
+	complete := map[int32]brokerLayers{}
 	for _, id := range brokersOfRoutes(moves) {
-		if broker := f.layersAt(ctx, entity, base, id); broker.Err == nil {
-			topic.Brokers[id] = broker.Layers
-		} else {
-			missing, err = append(missing, id), cmp.Or(err, broker.Err)
+		broker := brokers[id]
+		if !broker.IsDown {
+			broker = f.layersAt(ctx, entity, base, id)
+		}
+		if err = cmp.Or(err, broker.Err); broker.Err == nil {
+			topic.Brokers[id], complete[id] = broker.Layers, brokerLayers{Layers: broker.Layers}
 		}
 	}
 
-	isMissing := func(id int32) bool { return slices.Contains(missing, id) }
-	topic.Moves = slices.DeleteFunc(slices.Clone(moves), func(m risk.Move) bool { return slices.ContainsFunc(m.Brokers(), isMissing) })
+	isEqual, isMissing := staysEqual(complete, edited), func(id int32) bool { _, isRead := complete[id]; return !isRead }
+	topic.Moves = slices.DeleteFunc(slices.Clone(moves), func(m risk.Move) bool { return isEqual(m) || slices.ContainsFunc(m.Brokers(), isMissing) })
+	f.countAgain(ctx, topic)
 	return topic, err
+}
+
+// countAgain gives the moves whose target leads by now the present numbers of replicas. A move can take hours.
+func (f *Facts) countAgain(ctx context.Context, topic risk.Moved) {
+	if !slices.ContainsFunc(topic.Moves, func(m risk.Move) bool { return m.HasBegun && m.Leads }) {
+		return
+	}
+
+	for _, p := range replicaCounts(f.offsets().Partitions(ctx, topic.Topic)) {
+		for i, m := range topic.Moves {
+			if m.Partition == p.Partition && m.To == p.Leader {
+				topic.Moves[i].Replicas, topic.Moves[i].InSync = p.Replicas, p.InSync
+			}
+		}
+	}
 }
 
 func brokersOfRoutes(moves []risk.Move) (ids []int32) {
@@ -104,7 +126,7 @@ func (f *Facts) brokersOfMoves(ctx context.Context, moves map[string][]risk.Move
 
 	ids := slices.Collect(maps.Keys(topicAt))
 	layers := make([]brokerLayers, len(ids))
-	kafkaapi.EachBroker(ids, func(i int, id int32) { layers[i] = f.sharedLayers(ctx, topicAt[id], id) })
+	kafkaapi.EachBroker(ids, func(i int, id int32) { layers[i] = f.layersUnlessSilent(ctx, topicAt[id], id) })
 
 	found := make(map[int32]brokerLayers, len(ids))
 	for i, id := range ids {

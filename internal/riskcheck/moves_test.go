@@ -3,11 +3,15 @@
 package riskcheck
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -112,4 +116,52 @@ func expectSharedSummary(t *testing.T, g given) {
 	if risks := len(summaries); risks != 500 || len(slices.Compact(summaries)) != 6 {
 		t.Errorf("%d risks have the summaries %q", risks, slices.Compact(summaries))
 	}
+}
+
+// The move has begun with all replicas in sync, and broker 3 has stopped since.
+func TestWriteAfterAMoveCountsThePresentReplicasInSync(t *testing.T) {
+	for name, differs := range map[string]fact{"unequal brokers": brokerHas(1, oneMonth), "few rights": denied(readBrokerConfigs)} {
+		t.Run(name, func(t *testing.T) {
+			a := applyTo(t, given{topic("orders", ""), differs, down(3)}).moved(move([]int32{2, 1, 3}, 1, 2, 3))
+			want{harm("outage:orders", "(2 in sync)")}.check(t, a.judgeTopic("orders", "min.insync.replicas=3"))
+		})
+	}
+
+	a := applyTo(t, given{topic("orders", ""), brokerHas(1, oneMonth), down(3)}).moved(move([]int32{2, 1, 3}, 1, 2, 3))
+	want{harm("outage:broker/default", "(2 in sync)")}.check(t, a.judgeDefault("min.insync.replicas=3"))
+}
+
+// hanging is a cluster whose broker 2 takes a timeout to fail.
+type hanging struct {
+	*fakeCluster
+	timeouts atomic.Int32
+}
+
+func (h *hanging) DescribeConfigs(ctx context.Context, entities []kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) []kafkaapi.EntityConfigs {
+	if options.At == nil || *options.At != 2 {
+		return h.fakeCluster.DescribeConfigs(ctx, entities, options)
+	}
+
+	h.timeouts.Add(1)
+	<-time.After(kafkaapi.DefaultRequestTimeout)
+	return []kafkaapi.EntityConfigs{{Entity: entities[0], Err: kafkaapi.ErrBrokerUnavailable}}
+}
+
+func TestMovesOfAnApplyWaitOnceForABrokerThatHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := applyTo(t, given{ordersOn23("")})
+		cluster := &hanging{fakeCluster: a.cluster}
+		a.Start.kafka = cluster
+
+		for round := range int32(2) {
+			for range 3 {
+				want{note("Plan passes without")}.check(t, a.judgeMoves(away(3, 2)))
+			}
+			if got := cluster.timeouts.Load(); got != round+1 {
+				t.Errorf("%d timeouts in %d rounds", got, round+1)
+			}
+			a.AskSilentBrokers()
+			a.Expire()
+		}
+	})
 }

@@ -53,7 +53,7 @@ func notRead(err error) string {
 
 func (f *Facts) offsets() offsetReader {
 	return f.offsetReader.Value(func() offsetReader {
-		if f.isRecent {
+		if f.apply != nil {
 			return &keptOffsets{reader: f.kafka.NewOffsetReader()}
 		}
 		return f.kafka.NewOffsetReader()

@@ -82,7 +82,7 @@ func (a *ApplyFacts) BeginWrite(ctx context.Context, c Configs, replaced map[str
 
 // BeginMoves is BeginWrite for moves. passes may judge them.
 func (a *ApplyFacts) BeginMoves(ctx context.Context, m *Moves, passes func() bool) error {
-	entity := kafkaapi.ClusterDefault() // the moves of several topics add up with all writes, as that one does
+	entity := kafkaapi.ClusterDefault() // the moves of several topics add up with all writes, like a default
 	if topics := slices.Collect(maps.Keys(m.ByTopic)); len(topics) == 1 {
 		entity = kafkaapi.Topic(topics[0])
 	}

@@ -80,6 +80,7 @@ func (a *applying) balance(ctx context.Context) {
 		if part == nil {
 			break
 		}
+		a.run.ApplyFacts().AskSilentBrokers()
 		if a.diags.Append(a.obstacles(ctx, part)...); a.diags.HasError() {
 			break
 		}
