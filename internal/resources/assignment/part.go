@@ -173,7 +173,7 @@ func (p *Part) Refresh(ctx context.Context, topic string, state Fields, private 
 	// A list is not confirmed. The import that follows it is.
 	if err == nil && !state.Assignment.IsUnknown() && !p.run.Command.IsListing() {
 		throttled := s.Throttled
-		s, err = confirm(ctx, p.kafka, s, state.expected())
+		s, err = confirm(ctx, p.kafka, s, state.expected(len(s.target)))
 		s.Throttled = throttled
 	}
 	switch {
@@ -208,15 +208,17 @@ func (p *Part) Refresh(ctx context.Context, topic string, state Fields, private 
 	return refreshed(s, known, state, private, &diags), true, diags
 }
 
-// expected returns the replicas in state. The state of another provider has only their number, so its lists name no
-// broker. A replica that is behind then does not pass for a sign of a move, which would slow each plan.
-func (f Fields) expected() placement.Assignment {
-	if !f.Assignment.IsNull() {
-		return assignmentOf(f.Assignment)
-	}
+// expected returns the replicas in state for so many partitions. State lacks the lists of new partitions, and that of
+// another provider lacks all. These get lists of the right length that name no broker. A replica that is behind then does
+// not pass for a sign of a move, which would slow each plan.
+func (f Fields) expected(partitions int) placement.Assignment {
 	const noBroker = -1
-	list := slices.Repeat([]int32{noBroker}, max(int(f.ReplicationFactor.ValueInt32()), 0))
-	return slices.Repeat(placement.Assignment{list}, max(int(f.Partitions.ValueInt32()), 0))
+	lists := assignmentOf(f.Assignment)
+	unnamed := slices.Repeat([]int32{noBroker}, max(int(f.ReplicationFactor.ValueInt32()), len(lists.Replicas(0))))
+	for len(lists) < partitions {
+		lists = append(lists, unnamed)
+	}
+	return lists
 }
 
 // refreshed returns the new state. While another tool moves partitions, their last known replicas

@@ -226,11 +226,23 @@ func TestReadWithoutSignsOfAMoveDoesNotWait(t *testing.T) {
 	}
 }
 
+func TestPartitionThatStateLacksShowsNoEndedMove(t *testing.T) {
+	s := snapshotWith(placement.Assignment{{1, 3, 2}, {1, 3, 2}}, nil)
+	s.brokers, s.Partitions[1] = []kafkaapi.Broker{{ID: 1}, {ID: 2}, {ID: 3}}, duringMove
+
+	for factor, isMove := range map[int]bool{3: false, 2: true} {
+		state := Fields{Assignment: mapOf(placement.Assignment{[]int32{1, 3, 2}[:factor]})}
+		if s.mayShowEndedMove(state.expected(2)) != isMove {
+			t.Errorf("With %d replicas in state, want %t", factor, isMove)
+		}
+	}
+}
+
 func TestStateWithOnlyCountsDoesNotWaitForAReplicaThatIsBehind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		state := Fields{Assignment: types.MapNull(replicaLists), Partitions: types.Int32Value(1), ReplicationFactor: types.Int32Value(3)}
 		kafka := &lagging{former: duringMove, until: time.Now().Add(time.Hour)}
-		if _, err := readConfirmed(t.Context(), kafka, "orders", state.expected()); err != nil || kafka.reads != 2 {
+		if _, err := readConfirmed(t.Context(), kafka, "orders", state.expected(1)); err != nil || kafka.reads != 2 {
 			t.Errorf("%d reads: %v", kafka.reads, err)
 		}
 	})
