@@ -31,7 +31,6 @@ func (m Moved) Loss() Loss {
 			}
 			loss.causes[i].partitions = union(loss.causes[i].partitions, r.partitions())
 			loss.wayOut.add(r, edits, effect.Difference)
-			loss.wayOut.hasCopy = loss.wayOut.hasCopy || r.IsCopy
 			loss.wayOut.mayHaveDeleted = loss.wayOut.mayHaveDeleted || !r.IsCopy && len(judge(onlyMove(edits))) > 0
 		}
 	}

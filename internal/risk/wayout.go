@@ -17,7 +17,7 @@ type wayOut struct {
 	// keys are the broker configs that differ.
 	keys      []string
 	ofBalance bool
-	// hasCopy says that a new replica does the harm even if it does not lead.
+	// hasCopy says that a harmful move is a copy, which a demotion does not prevent.
 	hasCopy bool
 	// mayHaveDeleted says that a follower which is to lead has the harmful value now.
 	mayHaveDeleted bool
@@ -29,6 +29,7 @@ func (w *wayOut) add(r routed, edits []Edit, difference string) {
 		differs := r.value(r.Origin, key, edits) != r.value(r.Origin, key, withoutMove(edits))
 		if differs && !r.HasBegun && strings.Contains(difference, key) {
 			w.keys, w.ofBalance = union(w.keys, []string{BrokerKey(key)}), w.ofBalance || r.OfBalance
+			w.hasCopy = w.hasCopy || r.IsCopy
 		}
 	}
 }

@@ -186,6 +186,10 @@ func movedLimitCases() cases {
 		},
 		unread: scenarios{"the records": {given: small.and(denied(readWrites)), change: away(1, 2), want: want{passesWithout(readWrites)}}},
 	}
+	for remedy, moves := range map[string]*Moves{"keep or cordoned": away(1, 2), "keep or demoted": move([]int32{2, 1}, 1, 2)} {
+		moves.ByTopic["orders"][0].OfBalance = true
+		all.harm["a balance with "+remedy] = scenario{given: small, change: moves, want: want{harm("outage:orders", remedy)}}
+	}
 	inEachOrder(all.harm, "the target gets less", equal, rejects, func() []Change { return []Change{away(1, 2), setBroker(1, smallLimit)} })
 	return all
 }
