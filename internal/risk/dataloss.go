@@ -66,6 +66,12 @@ func (l Loss) IsTiered() bool { return l.isTiered }
 // MayBeTiered reports whether the findings need Partition.Local. A deletion reads no configs.
 func (l Loss) MayBeTiered() bool { return l.isTiered || l.deletesTopic }
 
+// At returns the loss with only the causes that concern a partition.
+func (l Loss) At(p Partition) Loss {
+	l.causes = slices.DeleteFunc(slices.Clone(l.causes), func(c cause) bool { return !c.concerns(p) })
+	return l
+}
+
 // MaxAge returns the age in milliseconds up to which all records stay, and false if no cause depends on age.
 func (l Loss) MaxAge() (ms int64, ok bool) {
 	return l.lowestAge(func(cause) bool { return true })

@@ -32,7 +32,7 @@ type Partition struct {
 	Offline  bool
 	// Start is the offset of the first record, and End the one after the last.
 	Start, End int64
-	// Kept is the offset of the first record that is at most Loss.MaxAge old, -1 if there is none.
+	// Kept is the offset of the first record that is at most as old as Loss.MaxAge at this partition, -1 if there is none.
 	Kept int64
 	// KeptSoon is Kept for Loss.MaxAgeSoon.
 	KeptSoon int64

@@ -87,6 +87,12 @@ func movedLossCases() cases {
 			"records of another partition": {
 				given: short.and(topic("orders", "", empty, records(20, 3*day).on(2, 3))), change: away(1, 2),
 			},
+			"each partition is newer than the retention of its own target": {
+				given: short.and(topic("orders", "", records(20, time.Hour).on(2), records(20, 3*day).on(2)), brokerHas(3, "log.retention.ms=432000000")),
+				change: &Moves{ByTopic: map[string][]risk.Move{
+					"orders": slices.Concat(risk.MovesOf(0, 2, []int32{2}, []int32{1}, nil), risk.MovesOf(1, 2, []int32{2}, []int32{3}, nil)),
+				}},
+			},
 			"another partition has no leader": {
 				given: short.and(topic("orders", "", records(20, time.Hour).on(2), empty.on(3)), down(3)), change: move([]int32{2}, 1),
 			},

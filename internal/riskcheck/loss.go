@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -36,33 +37,53 @@ func judgeLoss(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
 
 // addKeptSoon comes before addKept. If the records stay for some time, they stay now, and need no second request.
 func (f *Facts) addKeptSoon(ctx context.Context, loss risk.Loss, records *risk.Records) {
-	soon, _ := loss.MaxAgeSoon()
-	if soon <= 0 {
-		return
+	ageOf := func(l risk.Loss) (int64, bool) {
+		soon, _ := l.MaxAgeSoon()
+		return soon, soon > 0
 	}
 
-	kept := f.offsets().NewerThan(ctx, loss.Topic, soon, loss.Partitions()...)
-	records.NotRead = notRead(kept.Err)
-	maxAge, _ := loss.MaxAge()
-	for i, p := range records.Partitions {
-		records.Partitions[i].KeptSoon = kept.First[p.ID]
-		if soon <= maxAge {
-			records.Partitions[i].Kept = kept.First[p.ID]
+	for i, first := range f.firstNewer(ctx, loss, records, ageOf) {
+		p := &records.Partitions[i]
+		soon, _ := loss.At(*p).MaxAgeSoon()
+		maxAge, _ := loss.At(*p).MaxAge()
+		if p.KeptSoon = first; soon <= maxAge {
+			p.Kept = first
 		}
 	}
 }
 
 func (f *Facts) addKept(ctx context.Context, loss risk.Loss, records *risk.Records) {
-	maxAge, ok := loss.MaxAge()
-	if !ok {
-		return
+	for i, first := range f.firstNewer(ctx, loss, records, risk.Loss.MaxAge) {
+		records.Partitions[i].Kept = first
+	}
+}
+
+// firstNewer returns the first offsets that are at most so old, by the index of their partition. Each partition has the
+// age of its own brokers, or none. An error sets records.NotRead.
+func (f *Facts) firstNewer(ctx context.Context, loss risk.Loss, records *risk.Records, ageOf func(risk.Loss) (int64, bool)) map[int]int64 {
+	indexes, ids := map[int64][]int{}, map[int64][]int32{}
+	for i, p := range records.Partitions {
+		if age, ok := ageOf(loss.At(p)); ok {
+			indexes[age], ids[age] = append(indexes[age], i), append(ids[age], p.ID)
+		}
 	}
 
-	kept := f.offsets().NewerThan(ctx, loss.Topic, maxAge, loss.Partitions()...)
-	records.NotRead = notRead(kept.Err)
-	for i, p := range records.Partitions {
-		records.Partitions[i].Kept = kept.First[p.ID]
+	first := map[int]int64{}
+	for _, age := range slices.Sorted(maps.Keys(ids)) {
+		only := ids[age]
+		if len(ids) == 1 {
+			only = loss.Partitions() // the reading of a whole topic can be prefetched
+		}
+
+		kept := f.offsets().NewerThan(ctx, loss.Topic, age, only...)
+		for _, i := range indexes[age] {
+			first[i] = kept.First[records.Partitions[i].ID]
+		}
+		if records.NotRead = notRead(kept.Err); kept.Err != nil {
+			break
+		}
 	}
+	return first
 }
 
 func (f *Facts) addSizes(ctx context.Context, loss risk.Loss, records *risk.Records) {
