@@ -55,8 +55,11 @@ func (m Moved) RecordLimits() RecordLimits {
 	return limits
 }
 
-// ofDefault is the object of the risks of the cluster default.
-const ofDefault = "broker/default"
+// The objects of the risks of brokers begin with ofBrokers. A move of an apply has one of them if its plan had.
+const (
+	ofBrokers = "broker/"
+	ofDefault = ofBrokers + "default"
+)
 
 // Outage judges the values of a new first replica that stop producers whichever records they write. capped is that of
 // Replication.
@@ -74,9 +77,15 @@ func (m Moved) Outage(capped bool) (findings []Finding) {
 	for _, r := range m.leaderRoutes() {
 		floors := func(edits []Edit) []Effect { return r.change(edits).withoutMinimum().Effects(Outage) }
 		for edits, effect := range added(r.Inheritance, r.To, floors, Effect.isSame) {
-			// The resource of a broker or of the default reports such a value for all topics.
-			if configs := withoutMove(edits); len(configs) == 0 || lowestLevel(configs) == TopicLevel {
+			switch configs := withoutMove(edits); {
+			case len(configs) == 0 || lowestLevel(configs) == TopicLevel:
 				report(m.Topic, r, edits, effect)
+			case !r.Planned.isMove() || !r.followsWrites():
+				// The resource of the broker or of the default reports such a value for all topics.
+			case lowestLevel(configs) == DefaultLevel:
+				report(ofDefault, r, edits, effect)
+			default:
+				report(fmt.Sprint(ofBrokers, r.To), r, edits, effect)
 			}
 		}
 
@@ -84,7 +93,7 @@ func (m Moved) Outage(capped bool) (findings []Finding) {
 		for edits, effect := range added(r.Inheritance, r.To, minimum, Effect.isSame) {
 			object, configs := m.Topic, withoutMove(edits)
 			if len(configs) == 1 && configs[0].Level == DefaultLevel && slices.ContainsFunc(minimum(configs), effect.isSame) {
-				object = ofDefault // only an apply gets here, and its plan had this ID
+				object = ofDefault // only an apply gets here
 			}
 			report(object, r, edits, effect)
 		}
@@ -149,7 +158,7 @@ func MoveFindings(ofTopics []Finding) []Finding {
 func MoveOutages(ofTopics []Finding) []Finding {
 	var harms, others []Finding
 	for _, f := range ofTopics {
-		if f.IsNote() || f.IsNotChecked() || f.Object == ofDefault {
+		if f.IsNote() || f.IsNotChecked() || strings.HasPrefix(f.Object, ofBrokers) {
 			others = append(others, f)
 		} else {
 			harms = append(harms, f)

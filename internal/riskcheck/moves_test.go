@@ -165,3 +165,13 @@ func TestMovesOfAnApplyWaitOnceForABrokerThatHangs(t *testing.T) {
 		}
 	})
 }
+
+// The plan has reported the value under the ID of its resource, and the entry for that must cover the move.
+func TestMoveToALimitOfTheSameApplyHasTheIDOfThatResource(t *testing.T) {
+	const tiny = "message.max.bytes=1000"
+	a := applyTo(t, given{ordersOn23(""), brokerHas(1, tiny)}).wrote(setBroker(1, tiny).Configs, "")
+	want{harm("outage:broker/1", "16 KiB")}.check(t, a.judgeMoves(away(1, 2)))
+
+	a = applyTo(t, given{ordersOn23(""), brokerHas(2, smallLimit), defaultHas(tiny)}).wrote(setDefault(tiny).Configs, "")
+	want{harm("outage:broker/default", "16 KiB")}.check(t, a.judgeMoves(away(1, 2)))
+}
