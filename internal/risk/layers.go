@@ -143,7 +143,7 @@ type Inheritance struct {
 	Others  []Edit
 	// made has the earlier writes of an apply. See Before.
 	made []Edit
-	// Arrivals has the earlier moves of an apply, and Lists the replicas of each partition. Only Outage needs those.
+	// Arrivals has the earlier moves of an apply. Lists has the replicas of each partition, which only Outage needs.
 	Arrivals Arrivals
 	Lists    map[int32][]int32
 }

@@ -82,7 +82,7 @@ func (c Inheritance) BrokerOutageTogether(broker int32, self Self, address strin
 			effects = append(effects, effect.by(edits))
 		}
 	}
-	return brokerFindings(fmt.Sprint("broker/", broker), fmt.Sprint("broker ", broker), effects)
+	return brokerFindings(fmt.Sprint(ofBrokers, broker), fmt.Sprint("broker ", broker), effects)
 }
 
 // withoutMinimum leaves out min.insync.replicas, whose combinations Inheritance.Together judges with the replicas.

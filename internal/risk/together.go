@@ -165,7 +165,7 @@ func (c Inheritance) objectTogether(edits []Edit, rejects func([]Edit) bool) (ob
 	object = c.Topic
 	for _, e := range c.Others {
 		if e.Level == BrokerLevel && rejects([]Edit{e}) {
-			object = fmt.Sprint("broker/", e.Broker)
+			object = fmt.Sprint(ofBrokers, e.Broker)
 		}
 	}
 	return object, rejects(edits) && !rejects([]Edit{c.Planned})
