@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 )
 
 // The summaries of the notes about a change of the way in which Kafka deletes. A shorter retention has none, because
@@ -101,7 +100,7 @@ func (l Loss) later(subject string, records Records) []Finding {
 		noted := l
 		noted.causes = slices.DeleteFunc(slices.Clone(l.causes), func(c cause) bool {
 			isElsewhere := len(records.Partitions) > 0 && !slices.ContainsFunc(records.Partitions, c.concerns)
-			return c.summary != kind.summary || isElsewhere || strings.Contains(c.Difference, Unknown) && !c.hasRecords(records)
+			return c.summary != kind.summary || isElsewhere || c.hasUnknown && !c.hasRecords(records)
 		})
 		if len(noted.causes) == 0 {
 			continue

@@ -85,6 +85,19 @@ func (c ConfigChange) changes(key string) bool {
 	return c.will(key) == Unknown || c.was(key) != c.will(key)
 }
 
+// changedConfig is a config that causes an effect, with its values. key is its name in the table of rules.
+type changedConfig struct{ key, was, will string }
+
+func (c ConfigChange) changed(key string) changedConfig {
+	c = c.fromNow()
+	return changedConfig{key, c.was(key), c.will(key)}
+}
+
+// isUnknown reports whether a config has an unknown value. The former value of a hidden config does not count.
+func (c ConfigChange) isUnknown(key string) bool {
+	return c.will(key) == Unknown || c.was(key) == Unknown && !slices.Contains(c.Hidden, c.name(key))
+}
+
 // difference returns the change of a config for people: "retention.ms: 7 days -> 1 day".
 func (c ConfigChange) difference(key string) string {
 	c = c.fromNow()

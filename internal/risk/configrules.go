@@ -128,6 +128,9 @@ type Effect struct {
 	// Risk and Difference come from the table. Difference has the changed configs with their values.
 	Risk       Name
 	Difference string
+	// configs has them for the rules, and hasUnknown says that one of their values is Unknown.
+	configs    []changedConfig
+	hasUnknown bool
 
 	// Reason says in full sentences what Kafka does with the new values.
 	Reason string
@@ -184,6 +187,8 @@ func (c ConfigChange) Effects(name Name) []Effect {
 		for _, key := range rule.keys {
 			if shown := c.fromNow(); shown.changes(key) && !shown.isBesideThePolicy(rule, key) {
 				differences = append(differences, c.difference(key))
+				effect.configs = append(effect.configs, c.changed(key))
+				effect.hasUnknown = effect.hasUnknown || shown.isUnknown(key)
 			}
 		}
 		effect.Risk, effect.Difference = name, strings.Join(differences, ", ")

@@ -111,6 +111,10 @@ func (l Loss) has(by criterion) bool {
 	return slices.ContainsFunc(l.causes, func(c cause) bool { return c.reach.by == by })
 }
 
+func (l Loss) hasUnknown() bool {
+	return slices.ContainsFunc(l.causes, func(c cause) bool { return c.hasUnknown })
+}
+
 // firstKept returns the offset from which Kafka keeps all records of a partition.
 func (l Loss) firstKept(p Partition) int64 {
 	kept := p.Start
@@ -205,7 +209,6 @@ func (l Loss) Findings(records Records) []Finding {
 
 func (l Loss) recordFindings(records Records) []Finding {
 	isOffline := slices.ContainsFunc(records.Partitions, func(p Partition) bool { return p.Offline })
-	isUnknown := strings.Contains(l.Causes(), Unknown)
 
 	switch {
 	case isOffline && l.has(byElection):
@@ -220,7 +223,7 @@ func (l Loss) recordFindings(records Records) []Finding {
 	}
 
 	findings := l.counted(records)
-	if isUnknown && len(findings) > 0 && !findings[0].IsNote() {
+	if l.hasUnknown() && len(findings) > 0 && !findings[0].IsNote() {
 		findings[0] = l.notChecked(findings[0].Risk, l.whyUnknown)
 	}
 	if records.GroupsNotRead == "" {
@@ -312,7 +315,9 @@ func (l Loss) harm(name Name, verb, detail string) Finding {
 }
 
 func (l Loss) notChecked(name Name, reason string) Finding {
-	return NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason+"\n\n"+l.Causes()+l.wayOut.line())
+	finding := NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason+"\n\n"+l.Causes()+l.wayOut.line())
+	finding.HasUnknown = l.hasUnknown()
+	return finding
 }
 
 // LossNotChecked returns the finding about a change whose configs could not be read. subject names the topic or
@@ -369,7 +374,7 @@ func joined(causes []cause) []cause {
 	var all []cause
 	for _, c := range causes {
 		i := slices.IndexFunc(all, func(earlier cause) bool {
-			return strings.Contains(earlier.Difference, c.Difference) && earlier.others == c.others &&
+			return earlier.shows(c.configs) && earlier.others == c.others &&
 				slices.Equal(earlier.brokers, c.brokers) && slices.Equal(earlier.partitions, c.partitions)
 		})
 		if i < 0 {
@@ -379,4 +384,14 @@ func joined(causes []cause) []cause {
 		}
 	}
 	return all
+}
+
+// shows reports whether the cause has these configs one after the other.
+func (c cause) shows(configs []changedConfig) bool {
+	for start := range len(c.configs) - len(configs) + 1 {
+		if slices.Equal(c.configs[start:start+len(configs)], configs) {
+			return true
+		}
+	}
+	return false
 }

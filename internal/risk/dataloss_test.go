@@ -272,3 +272,22 @@ func TestUnknownTieringDoesNotHideAShorterRetention(t *testing.T) {
 		t.Errorf("The effects are %+v", effects)
 	}
 }
+
+func TestCausesShareALineOnlyIfItShowsTheirConfigs(t *testing.T) {
+	change := ConfigChange{
+		Was:  Values{cleanupPolicy: "compact,delete", retentionMs: month, tombstoneRetention: month},
+		Will: Values{cleanupPolicy: "compact,delete", retentionMs: day, tombstoneRetention: day},
+	}
+	var loss Loss
+	for _, effect := range slices.Backward(change.Effects(DataLoss)) {
+		loss.causes = append(loss.causes, cause{Effect: effect})
+	}
+	if got := loss.Causes(); !strings.Contains(got, "\nretention.ms: 30 days -> 1 day") {
+		t.Errorf("The retention has no line: %s", got)
+	}
+
+	loss = lossOf(Values{cleanupPolicy: "compact"}, Values{cleanupPolicy: "delete", retentionMs: day})
+	if got := loss.Causes(); strings.Contains(got, "\n") || !strings.Contains(got, "Compaction ends") {
+		t.Errorf("The causes do not share a line: %s", got)
+	}
+}

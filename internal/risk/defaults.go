@@ -15,7 +15,7 @@ func (c Inheritance) Loss() Loss {
 	loss := Loss{Topic: c.Topic, isTiered: configset.IsTrue(c.Own[remoteStorage]), whyUnknown: c.whyUnknown()}
 	for _, id := range c.brokerIDs() {
 		for _, found := range c.causesAt(id) {
-			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.Effect == found.Effect && o.others == found.others })
+			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.repeats(found.Effect) && o.others == found.others })
 			if i < 0 {
 				i, loss.causes = len(loss.causes), append(loss.causes, found)
 			}

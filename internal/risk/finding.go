@@ -31,6 +31,8 @@ type Finding struct {
 	Quiet bool
 	// IsDenied says that a check lacks a fact because the principal may not read it.
 	IsDenied bool
+	// HasUnknown says that a change which was not checked has a config whose value is Unknown.
+	HasUnknown bool
 
 	// stateNotRead is the State.NotRead of a note about one topic, for the note of a default that takes its place.
 	stateNotRead string

@@ -19,18 +19,18 @@ func (m Moved) Loss() Loss {
 		judge := func(edits []Edit) []Effect { return r.change(edits).Effects(DataLoss) }
 
 		for edits, effect := range added(r.Inheritance, r.To, judge, Effect.isWithin) {
-			isUnreported := strings.Contains(effect.Difference, Unknown) && !slices.ContainsFunc(edits, Edit.setsUnknown)
+			isUnreported := effect.hasUnknown && !slices.ContainsFunc(edits, Edit.setsUnknown)
 			if !r.counts(edits) || isUnreported {
 				continue
 			}
 
 			found := cause{Effect: effect, brokers: []int32{r.To}, others: placesOf(withoutMove(edits))}
-			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.Effect == effect && o.others == found.others && o.brokers[0] == r.To })
+			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.repeats(effect) && o.others == found.others && o.brokers[0] == r.To })
 			if i < 0 {
 				i, loss.causes = len(loss.causes), append(loss.causes, found)
 			}
 			loss.causes[i].partitions = union(loss.causes[i].partitions, r.partitions())
-			loss.wayOut.add(r, edits, effect.Difference)
+			loss.wayOut.add(r, edits, effect.configs...)
 			loss.wayOut.mayHaveDeleted = loss.wayOut.mayHaveDeleted || !r.IsCopy && len(judge(onlyMove(edits))) > 0
 		}
 	}
@@ -45,7 +45,7 @@ func (m Moved) RecordLimits() RecordLimits {
 
 		for edits, found := range added(r.Inheritance, r.To, judge, loweredLimit.isWithin) {
 			if r.counts(edits) {
-				limits.wayOut.add(r, edits, found.difference)
+				limits.wayOut.add(r, edits, found.config)
 				found.difference = r.explained(found.difference, edits)
 				same := limits.add(found)
 				same.partitions = union(same.partitions, r.partitions())
@@ -68,7 +68,7 @@ func (m Moved) Outage(capped bool) (findings []Finding) {
 	byObject := map[string][]Effect{}
 	report := func(object string, r routed, edits []Edit, effect Effect) {
 		if r.counts(edits) && effect.isHarm() {
-			remedy.add(r, edits, effect.Difference)
+			remedy.add(r, edits, effect.configs...)
 			effect.Difference = r.explained(effect.Difference, edits)
 			byObject[object] = append(byObject[object], effect)
 		}

@@ -98,8 +98,13 @@ func lowestLevel(edits []Edit) Level {
 
 // isSame reports whether two effects differ at most in their values.
 func (e Effect) isSame(other Effect) bool {
-	e.Difference = other.Difference
-	return e == other
+	return e.Risk == other.Risk && e.Reason == other.Reason && e.Harmless == other.Harmless && e.summary == other.summary &&
+		e.stopsStart == other.stopsStart && e.unchecked == other.unchecked && e.reach == other.reach
+}
+
+// repeats reports whether one line of a message can stand for two effects.
+func (e Effect) repeats(other Effect) bool {
+	return e.isSame(other) && e.hasUnknown == other.hasUnknown && e.Difference == other.Difference
 }
 
 // by names the edits of an effect that needs several.
@@ -164,6 +169,7 @@ func interruptions(name Name, object, title string, effects []Effect) []Finding 
 
 	if unchecked := linesOf(effects, func(e Effect) bool { return e.unchecked }); unchecked != "" {
 		finding := ConfigsNotRead(name, object, title, unchecked)
+		finding.HasUnknown = slices.ContainsFunc(effects, func(e Effect) bool { return e.unchecked && e.hasUnknown })
 		if !slices.ContainsFunc(effects, func(e Effect) bool { return e.unchecked && e.Reason != valueUnknown.Reason }) {
 			finding = finding.Quietly()
 		}

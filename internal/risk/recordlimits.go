@@ -68,6 +68,7 @@ type loweredLimit struct {
 	limit
 	// rule is an index of limitRules.
 	rule       int
+	config     changedConfig
 	difference string
 	// leaders are the brokers that have the limit. AnyBroker stands for all.
 	leaders []int32
@@ -132,7 +133,7 @@ func (c ConfigChange) loweredLimits() []loweredLimit {
 				value: will, segmentBytes: segment,
 				isRecompressed: Recompresses(c.was(Compression)), isCompacted: mayInclude(c.was(cleanupPolicy), "compact"),
 			}
-			lowered = append(lowered, loweredLimit{limit: value, rule: i, difference: c.difference(rule.key)})
+			lowered = append(lowered, loweredLimit{limit: value, rule: i, config: c.changed(rule.key), difference: c.difference(rule.key)})
 		}
 	}
 	return lowered

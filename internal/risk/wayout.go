@@ -4,7 +4,6 @@ package risk
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
@@ -24,11 +23,11 @@ type wayOut struct {
 }
 
 // add notes the configs of a harm in which the brokers of a route differ. After a move has begun, it is too late for that.
-func (w *wayOut) add(r routed, edits []Edit, difference string) {
-	for _, key := range movedKeys {
-		differs := r.value(r.Origin, key, edits) != r.value(r.Origin, key, withoutMove(edits))
-		if differs && !r.HasBegun && strings.Contains(difference, key) {
-			w.keys, w.ofBalance = union(w.keys, []string{BrokerKey(key)}), w.ofBalance || r.OfBalance
+func (w *wayOut) add(r routed, edits []Edit, causes ...changedConfig) {
+	for _, c := range causes {
+		differs := r.value(r.Origin, c.key, edits) != r.value(r.Origin, c.key, withoutMove(edits))
+		if differs && !r.HasBegun {
+			w.keys, w.ofBalance = union(w.keys, []string{BrokerKey(c.key)}), w.ofBalance || r.OfBalance
 			w.hasCopy = w.hasCopy || r.IsCopy
 		}
 	}

@@ -71,6 +71,10 @@ func movedLossCases() cases {
 				given: given{ordersOn23(""), brokerHas(1, "log.cleanup.policy=compact")}, change: away(2, 1),
 				want: want{harm("data_loss:orders", "delete -> compact")},
 			},
+			"a config whose name contains another": {
+				given:  given{ordersOn23("cleanup.policy=compact"), brokerHas(1, oneMonth+" log.cleaner.delete.retention.ms=1000")},
+				change: away(2, 1), want: want{harm("data_loss:orders", "The cause is log.cleaner.delete.retention.ms at").without("log.retention.ms")},
+			},
 			"unread records": {given: short.and(groups(consumer("app", "orders").at("orders", 5))), change: away(1, 2), want: want{harm("unread_data_loss:orders")}},
 			"only the moved partition counts": {
 				given: given{ordersOn23("", records(500, 3*day).on(2, 3)), brokerHas(1, oneDay)}, change: away(1, 2), want: loss,

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -27,7 +26,7 @@ type describedTopic struct {
 // markDenied marks the findings about an inherited value that only a permission would show.
 func (t describedTopic) markDenied(findings []risk.Finding) []risk.Finding {
 	for i, f := range findings {
-		findings[i].IsDenied = t.hidesDefaults && f.IsNotChecked() && strings.Contains(f.Detail, risk.Unknown)
+		findings[i].IsDenied = t.hidesDefaults && f.HasUnknown
 	}
 	return findings
 }
