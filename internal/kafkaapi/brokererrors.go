@@ -96,16 +96,13 @@ func (e *Error) Error() string {
 		text += ": " + display.OneLine(message)
 	}
 	if e.Permission != "" {
-		text += " (" + MissingPermission + e.Permission + ")"
+		text += " (missing permission: " + e.Permission + ")"
 	}
 	return text
 }
 
 // Names reports whether the broker's message names a config. A rule about two configs names both.
 func (e *Error) Names(key string) bool { return keyNamed(e.Message, []string{key}) != "" }
-
-// MissingPermission precedes the permission in the text of an Error.
-const MissingPermission = "missing permission: "
 
 // Is matches the errors above by code.
 func (e *Error) Is(target error) bool {

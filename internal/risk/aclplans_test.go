@@ -65,7 +65,7 @@ func (p randomPlan) String() string {
 func (p randomPlan) usesOf(t Threat, hidesGroups bool) (uses []Use) {
 	switch {
 	case t.Reads && hidesGroups:
-		uses = p.facts.PossibleReads(t, "denied")
+		uses = p.facts.PossibleReads(t, Reason{Text: "denied"})
 	case t.Reads:
 		uses = []Use{{Topic: "orders", Group: "billing", Hosts: []string{"10.0.0.5"}}, {Topic: "orders", Group: "*x"}}
 	}

@@ -14,7 +14,7 @@ type ACLFacts struct {
 	Authorizer
 	// Unprotected is needed if Authorizer.DependsOnDefault says so. Reason says why it is Unreadable.
 	Unprotected Unprotected
-	Reason      string
+	Reason      Reason
 	// Existing has the names of the resources by type, for the types that could be listed. It is needed unless
 	// Unprotected is Closed.
 	Existing map[string][]string
@@ -127,10 +127,10 @@ func (f ACLFacts) guardedLoss(g guarded, acl ACL, lost []string, does, remedy st
 				"Remove the Deny before such a change.")}
 	case g.principal == "" && g.isOwn:
 		return []Finding{NotChecked(Lockout, object, "whether Terraform loses its own access",
-			"its login does not show its principal. "+change+".")}
+			Reason{Text: "its login does not show its principal. " + change + "."})}
 	case g.principal == "":
 		return []Finding{NotChecked(Lockout, object, "whether a protected principal loses its access",
-			"protected_principals is not known until the apply. "+change+".")}
+			Reason{Text: "protected_principals is not known until the apply. " + change + "."})}
 	case g.isOwn:
 		return []Finding{Harm(Lockout, object, fmt.Sprintf("Terraform will lose its own access to %q", acl.scope().object()),
 			fmt.Sprintf("Terraform connects as %q. %s. Unless Terraform is a super user, "+
@@ -210,7 +210,7 @@ func (f ACLFacts) denial(acl ACL) []Finding {
 		return nil
 	case !acl.isKnown():
 		return []Finding{NotChecked(Lockout, object, "whether a new ACL denies access to Terraform or to everyone",
-			"some of its attributes are not known until the apply.")}
+			Reason{Text: "some of its attributes are not known until the apply."})}
 	case !f.Dialect.hasClients(acl.Host):
 		return nil
 	case acl.Principal == everyone && acl.Host == wildcard:
@@ -244,7 +244,7 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 		return nil
 	case !s.isKnown():
 		return []Finding{NotChecked(Lockout, object, "whether a new ACL is the first ACL on its resource",
-			"the resource is not known until the apply.")}
+			Reason{Text: "the resource is not known until the apply."})}
 	case f.Unprotected == Unreadable:
 		return []Finding{NotChecked(Lockout, object, fmt.Sprintf("whether the first ACL on %s locks out its users", s), f.Reason)}
 	case f.isUnused(s):
@@ -267,13 +267,13 @@ func (f ACLFacts) isUnused(s scope) bool {
 }
 
 // LockoutsNotRead takes the place of Lockouts if the present ACLs could not be listed.
-func LockoutsNotRead(change ACLChange, reason string) []Finding {
+func LockoutsNotRead(change ACLChange, reason Reason) []Finding {
 	object := "acl/" + cmp.Or(change.Added, change.Removed).scope().object()
 	return []Finding{NotChecked(Lockout, object, "whether a change of ACLs locks out Terraform or other users", reason)}
 }
 
 // OutagesNotRead is the same for Outages. It is quiet, because the finding of LockoutsNotRead has the reason.
-func OutagesNotRead(change ACLChange, reason string) []Finding {
+func OutagesNotRead(change ACLChange, reason Reason) []Finding {
 	acl := cmp.Or(change.Added, change.Removed)
 	if change.Removed.Permission != allow && change.Added.Permission != deny || acl.ResourceType == "Cluster" {
 		return nil

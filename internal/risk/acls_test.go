@@ -165,7 +165,7 @@ func TestUnlistedACLsAreADoubtOnlyIfAccessIsTaken(t *testing.T) {
 		{Added: entry("Allow app Read Topic orders")}:   "",
 		{Removed: entry(clusterAdmin)}:                  "",
 	} {
-		if got := verdicts(OutagesNotRead(change, "no permission.")); got != want {
+		if got := verdicts(OutagesNotRead(change, Reason{Text: "no permission."})); got != want {
 			t.Errorf("%+v: %q", change, got)
 		}
 	}

@@ -19,7 +19,7 @@ type Users struct {
 	// StreamsByName has the applications to which only the name of the topic points.
 	StreamsByName []string
 	// NotRead says why groups may be missing, with the remedy.
-	NotRead string
+	NotRead Reason
 }
 
 // Deletion judges a topic that is deleted or replaced.
@@ -34,7 +34,7 @@ func (u Users) outage(topic, summary, detail string) []Finding {
 	switch {
 	case u.HasStreams():
 		return []Finding{Harm(Outage, topic, summary, detail)}
-	case u.NotRead != "":
+	case u.NotRead.IsSet():
 		return []Finding{NotChecked(Outage, topic, fmt.Sprintf("whether a Kafka Streams application uses topic %q", topic), u.NotRead)}
 	default:
 		return nil

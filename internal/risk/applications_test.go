@@ -32,7 +32,7 @@ func TestConnectOutage(t *testing.T) {
 }
 
 func TestHiddenGroupsAreADoubtAboutStreams(t *testing.T) {
-	findings := Users{NotRead: "no permission."}.Growth("t")
+	findings := Users{NotRead: Reason{Text: "no permission."}}.Growth("t")
 	if verdicts(findings) != "outage:t?" || !strings.HasSuffix(findings[0].Detail, `uses topic "t": no permission.`) {
 		t.Errorf("%v", findings)
 	}
@@ -65,8 +65,8 @@ func TestQuotasBelowTheTraffic(t *testing.T) {
 		{ProducerRate, 1e6, 10_000, Writers{}, "Much lower quota"},
 		{ProducerRate, 1e6, 100_000, Writers{}, ""},
 		{ProducerRate, 0, 1e6, Writers{Recompressed: []string{"a"}}, "stored sizes do not show"},
-		{ProducerRate, 0, 1e6, Writers{NotRead: "no permission."}, "did not check"},
-		{ProducerRate, 0, 1e6, Writers{Writes: map[string]Writes{"a": {SizesNotRead: "no sizes."}}}, "no sizes."},
+		{ProducerRate, 0, 1e6, Writers{NotRead: Reason{Text: "no permission."}}, "did not check"},
+		{ProducerRate, 0, 1e6, Writers{Writes: map[string]Writes{"a": {SizesNotRead: Reason{Text: "no sizes."}}}}, "no sizes."},
 		{ProducerRate, 1e6, 0, writer, ""},
 		{consumerRate, 1e6, 10_000, writer, "Much lower quota"},
 	} {

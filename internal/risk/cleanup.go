@@ -49,7 +49,7 @@ type State struct {
 	// Of completes "The topic holds the state of".
 	Of string
 	// NotRead says why such an application may be hidden, with the remedy.
-	NotRead string
+	NotRead Reason
 }
 
 // WrittenByBrokers reports whether a topic is one of Kafka's internal ones, to which no client writes.
@@ -107,7 +107,7 @@ func (l Loss) later(subject string, records Records) []Finding {
 		}
 
 		note := Note(kind.summary, fmt.Sprintf("For %s, %s %s", subject, noted.Causes(), kind.advice))
-		if noted.NeedsState() && l.State.NotRead != "" {
+		if noted.NeedsState() && l.State.NotRead.IsSet() {
 			note.stateNotRead = l.State.NotRead
 			note.Detail += stateNotChecked("the topic", l.State.NotRead)
 		}
@@ -118,6 +118,6 @@ func (l Loss) later(subject string, records Records) []Finding {
 }
 
 // stateNotChecked returns the last paragraph of a note about topics that may hold the state of an application.
-func stateNotChecked(topics, reason string) string {
-	return fmt.Sprintf("\n\nThe provider did not check whether a running Kafka Streams application keeps its state in %s: %s", topics, reason)
+func stateNotChecked(topics string, reason Reason) string {
+	return fmt.Sprintf("\n\nThe provider did not check whether a running Kafka Streams application keeps its state in %s: %s", topics, reason.Text)
 }

@@ -84,7 +84,7 @@ func TestEndOfCompactionLosesState(t *testing.T) {
 	expectNote(t, findings(state, Values{cleanupPolicy: "delete", retentionMs: "-1"}, 20))
 	expectNote(t, findings(StateByName("schemas"), ends, 20))
 	expectNote(t, findings(State{}, Values{cleanupPolicy: Unknown}, 20), Unknown)
-	expectNote(t, findings(State{NotRead: "no permission."}, ends, 20), "did not check", "no permission.")
+	expectNote(t, findings(State{NotRead: Reason{Text: "no permission."}}, ends, 20), "did not check", "no permission.")
 }
 
 func TestLimitOnTheSizeLosesState(t *testing.T) {

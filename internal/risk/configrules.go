@@ -140,8 +140,8 @@ type Effect struct {
 	summary string
 	// stopsStart says that a broker certainly does not start with the new values.
 	stopsStart bool
-	// unchecked says that a fact is missing. Reason names it.
-	unchecked bool
+	// unchecked says that a fact is missing. Reason names it, and isDenied says that the principal may not read it.
+	unchecked, isDenied bool
 
 	// reach has the records that a rule about data loss concerns.
 	reach reach

@@ -214,7 +214,7 @@ func (l Loss) recordFindings(records Records) []Finding {
 	case isOffline && l.has(byElection):
 		detail := l.causesBefore() + "A partition has no leader now, so its records cannot be counted."
 		return []Finding{l.harm(UnreadDataLoss, "will", detail)}
-	case records.NotRead != "":
+	case records.NotRead.IsSet():
 		return []Finding{l.notChecked(UnreadDataLoss, records.NotRead)}
 	case !l.Deletes(records) && l.deletesTopic:
 		return []Finding{Note("Topic without records will be deleted",
@@ -224,9 +224,9 @@ func (l Loss) recordFindings(records Records) []Finding {
 
 	findings := l.counted(records)
 	if l.hasUnknown() && len(findings) > 0 && !findings[0].IsNote() {
-		findings[0] = l.notChecked(findings[0].Risk, l.whyUnknown)
+		findings[0] = l.notChecked(findings[0].Risk, Reason{Text: l.whyUnknown})
 	}
-	if records.GroupsNotRead == "" {
+	if !records.GroupsNotRead.IsSet() {
 		return findings
 	}
 
@@ -314,15 +314,15 @@ func (l Loss) harm(name Name, verb, detail string) Finding {
 	return Harm(name, l.Topic, fmt.Sprintf("%s of topic %q %s be deleted", records, l.Topic, verb), detail+l.wayOut.line())
 }
 
-func (l Loss) notChecked(name Name, reason string) Finding {
-	finding := NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason+"\n\n"+l.Causes()+l.wayOut.line())
+func (l Loss) notChecked(name Name, reason Reason) Finding {
+	finding := NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason.With(l.Causes()+l.wayOut.line()))
 	finding.HasUnknown = l.hasUnknown()
 	return finding
 }
 
 // LossNotChecked returns the finding about a change whose configs could not be read. subject names the topic or
 // broker in a sentence.
-func LossNotChecked(object, subject, reason string) Finding {
+func LossNotChecked(object, subject string, reason Reason) Finding {
 	return NotChecked(UnreadDataLoss, object, fmt.Sprintf("whether the change of %s may delete data", subject), reason)
 }
 

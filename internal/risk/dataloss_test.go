@@ -121,7 +121,7 @@ func TestStartOfCompactionIsALossWhateverTheLag(t *testing.T) {
 
 func TestUncleanElectionOfAnOfflinePartition(t *testing.T) {
 	loss := lossOf(nil, Values{uncleanElection: "true"})
-	got := loss.Findings(Records{Partitions: []Partition{{Offline: true}}, NotRead: "no leader"})
+	got := loss.Findings(Records{Partitions: []Partition{{Offline: true}}, NotRead: Reason{Text: "no leader"}})
 	if len(got) != 1 || !strings.Contains(got[0].Summary, "will be deleted") {
 		t.Errorf("got %v", got)
 	}

@@ -117,10 +117,10 @@ func withSharedSummary(harms []Finding, summary string) []Finding {
 // appliesTo returns the end of a default's note: the topics whose notes it replaces, and what those did not check.
 func appliesTo(notes []Finding) string {
 	var all, unchecked []string
-	reason := ""
+	var reason Reason
 	for _, note := range notes {
 		all = append(all, note.Object)
-		if note.stateNotRead != "" {
+		if note.stateNotRead.IsSet() {
 			unchecked, reason = append(unchecked, note.Object), note.stateNotRead
 		}
 	}

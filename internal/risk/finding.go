@@ -35,7 +35,7 @@ type Finding struct {
 	HasUnknown bool
 
 	// stateNotRead is the State.NotRead of a note about one topic, for the note of a default that takes its place.
-	stateNotRead string
+	stateNotRead Reason
 }
 
 // Harm returns a finding about a change that does harm now. The summary names the object, because Terraform
@@ -53,16 +53,34 @@ func Note(summary, detail string) Finding {
 // IsNote reports whether the finding is no risk.
 func (f Finding) IsNote() bool { return f.Risk == "" }
 
+// Reason says why a fact is missing. The zero value says that none is.
+type Reason struct {
+	// Text has the cause and the remedy.
+	Text string
+	// IsDenied says that the principal may not read the fact.
+	IsDenied bool
+}
+
+// IsSet reports whether a fact is missing.
+func (r Reason) IsSet() bool { return r != Reason{} }
+
+// With returns the reason with one more paragraph.
+func (r Reason) With(paragraph string) Reason {
+	r.Text += "\n\n" + paragraph
+	return r
+}
+
 const notCheckedSummary = "Risk of a planned change was not checked"
 
 // NotChecked returns a finding about a risk whose facts could not be read. It fails a plan like the risk
-// itself. question completes "The provider did not check", and reason has the cause and the remedy.
-func NotChecked(name Name, object, question, reason string) Finding {
+// itself. question completes "The provider did not check".
+func NotChecked(name Name, object, question string, reason Reason) Finding {
 	return Finding{
-		Risk:    name,
-		Object:  object,
-		Summary: notCheckedSummary,
-		Detail:  "The provider did not check " + question + ": " + reason,
+		Risk:     name,
+		Object:   object,
+		Summary:  notCheckedSummary,
+		Detail:   "The provider did not check " + question + ": " + reason.Text,
+		IsDenied: reason.IsDenied,
 	}
 }
 

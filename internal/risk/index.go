@@ -63,7 +63,7 @@ func (c Inheritance) SmallerIndex(partitions []Partition) []Finding {
 }
 
 // IndexNotRead returns the finding for a size of indexes that could not be compared with the partitions.
-func IndexNotRead(object, title, reason string) Finding {
+func IndexNotRead(object, title string, reason Reason) Finding {
 	return NotChecked(Outage, object, "whether the indexes of "+title+" fit into the new size, without which brokers do not start", reason)
 }
 

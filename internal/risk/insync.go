@@ -21,7 +21,7 @@ type Replication struct {
 	// Capped says that a partition never needs more replicas in sync than it has, as since Kafka 3.7 (KAFKA-15583).
 	Capped bool
 	// Unread says why partitions are missing.
-	Unread string
+	Unread Reason
 }
 
 // ReplicaCount has the number of replicas of a partition.
@@ -104,8 +104,8 @@ func tooFewInSync(c ConfigChange) (Effect, bool) {
 	case stopped != "":
 		return Effect{Reason: "Kafka rejects producers with acks=all (NOT_ENOUGH_REPLICAS), because " + stopped +
 			". Bring enough replicas in sync before you set this value."}, true
-	case r.Unread != "":
-		return Effect{Reason: r.Unread, unchecked: true}, true
+	case r.Unread.IsSet():
+		return Effect{Reason: r.Unread.Text, unchecked: true, isDenied: r.Unread.IsDenied}, true
 	case above != "":
 		return Effect{Harmless: true, summary: needsAllReplicas, Reason: "For a partition, this is above its replica count: " + above +
 			". Producers with acks=all fail while one replica is down or a new one is copied."}, true
@@ -178,7 +178,7 @@ func OneReplica(topic, partitions string, records Records) []Finding {
 		return []Finding{Harm(Outage, topic, fmt.Sprintf("Topic %q will have only one replica", topic),
 			fmt.Sprintf("The topic has records, and partitions %s go down to one replica. Each restart of its broker then stops "+
 				"their producers and consumers, and a failed disk loses their records. Keep at least 2 replicas.", partitions))}
-	case records.NotRead != "":
+	case records.NotRead.IsSet():
 		return []Finding{NotChecked(Outage, topic, fmt.Sprintf("whether topic %q, which goes down to one replica, has records", topic), records.NotRead)}
 	}
 	return nil

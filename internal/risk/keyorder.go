@@ -20,8 +20,8 @@ func NewPartitions(topic string, added, total int, policy string, records Record
 	}
 
 	switch {
-	case records.NotRead != "":
-		return NotChecked(KeyOrder, topic, fmt.Sprintf("whether topic %q has records", topic), records.NotRead+"\n\n"+text)
+	case records.NotRead.IsSet():
+		return NotChecked(KeyOrder, topic, fmt.Sprintf("whether topic %q has records", topic), records.NotRead.With(text))
 	case records.Count() == 0:
 		return Note("Topic without records gets more partitions", fmt.Sprintf("Topic %q has no records. %s", topic, text))
 	default:
@@ -33,9 +33,9 @@ func NewPartitions(topic string, added, total int, policy string, records Record
 
 // UnknownPartitions judges a topic whose number of partitions is not known until the apply.
 func UnknownPartitions(topic string, records Records) []Finding {
-	if records.NotRead == "" && records.Count() == 0 {
+	if !records.NotRead.IsSet() && records.Count() == 0 {
 		return nil
 	}
 	return []Finding{NotChecked(KeyOrder, topic, fmt.Sprintf("whether topic %q gets more partitions", topic),
-		"their number is not known until the apply. Set partitions to a value that is known at plan.")}
+		Reason{Text: "their number is not known until the apply. Set partitions to a value that is known at plan."})}
 }

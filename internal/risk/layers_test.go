@@ -202,7 +202,7 @@ func TestMinimumAndReplicasInEitherOrder(t *testing.T) {
 }
 
 func TestUnreadRecordsOfADefaultComeFirst(t *testing.T) {
-	ofTopics := []Finding{NotChecked(DataLoss, "a", "", ""), Harm(DataLoss, "b", "", ""), Harm(UnreadDataLoss, "c", "", "")}
+	ofTopics := []Finding{NotChecked(DataLoss, "a", "", Reason{}), Harm(DataLoss, "b", "", ""), Harm(UnreadDataLoss, "c", "", "")}
 	if got := verdicts(DefaultFindings("the cluster default", Loss{}, ofTopics)); got != "unread_data_loss:c data_loss:b data_loss:a?" {
 		t.Errorf("got %q", got)
 	}

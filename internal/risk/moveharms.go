@@ -176,7 +176,7 @@ func (l Loss) FollowerMayDelete() Finding {
 }
 
 // MovesNotRead returns the note for moves whose configs could not be read.
-func MovesNotRead(topics []string, reason string) Finding {
+func MovesNotRead(topics []string, reason Reason) Finding {
 	question := fmt.Sprintf("whether the moved partitions of %s inherit harmful configs from their new brokers", display.TopicList(topics))
 	return NotChecked(DataLoss, topics[0], question, reason).AsNote()
 }

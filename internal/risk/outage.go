@@ -99,7 +99,7 @@ func lowestLevel(edits []Edit) Level {
 // isSame reports whether two effects differ at most in their values.
 func (e Effect) isSame(other Effect) bool {
 	return e.Risk == other.Risk && e.Reason == other.Reason && e.Harmless == other.Harmless && e.summary == other.summary &&
-		e.stopsStart == other.stopsStart && e.unchecked == other.unchecked && e.reach == other.reach
+		e.stopsStart == other.stopsStart && e.unchecked == other.unchecked && e.isDenied == other.isDenied && e.reach == other.reach
 }
 
 // repeats reports whether one line of a message can stand for two effects.
@@ -148,7 +148,7 @@ func brokerFindings(object, title string, effects []Effect) []Finding {
 }
 
 // ConfigsNotRead returns the finding for a change of configs whose present values could not be read.
-func ConfigsNotRead(name Name, object, title, reason string) Finding {
+func ConfigsNotRead(name Name, object, title string, reason Reason) Finding {
 	if name == Lockout {
 		return NotChecked(name, object, "whether the configs of "+title+" lock Terraform out", reason)
 	}
@@ -167,7 +167,7 @@ func interruptions(name Name, object, title string, effects []Effect) []Finding 
 		findings = append(findings, Harm(name, object, fmt.Sprintf("Configs of %s will cause an outage", title), harm))
 	}
 
-	if unchecked := linesOf(effects, func(e Effect) bool { return e.unchecked }); unchecked != "" {
+	if unchecked := whyUnchecked(effects); unchecked.IsSet() {
 		finding := ConfigsNotRead(name, object, title, unchecked)
 		finding.HasUnknown = slices.ContainsFunc(effects, func(e Effect) bool { return e.unchecked && e.hasUnknown })
 		if !slices.ContainsFunc(effects, func(e Effect) bool { return e.unchecked && e.Reason != valueUnknown.Reason }) {
@@ -198,6 +198,14 @@ func notesOf(title string, effects []Effect) []Finding {
 }
 
 func (e Effect) isHarm() bool { return !e.Harmless && !e.unchecked }
+
+// whyUnchecked joins the reasons of the effects that lack a fact.
+func whyUnchecked(effects []Effect) Reason {
+	return Reason{
+		Text:     linesOf(effects, func(e Effect) bool { return e.unchecked }),
+		IsDenied: slices.ContainsFunc(effects, func(e Effect) bool { return e.isDenied }),
+	}
+}
 
 // linesOf returns a line for each different effect that matches.
 func linesOf(effects []Effect, matches func(Effect) bool) string {

@@ -149,5 +149,5 @@ func (c QuotaChange) harm(name Name, summary, detail string) []Finding {
 
 func (c QuotaChange) unknown(name Name, key string) []Finding {
 	question := fmt.Sprintf("whether %s of %q stops clients", key, c.Entity)
-	return []Finding{NotChecked(name, "quota/"+c.Entity, question, "its value is not known until the apply.").Quietly()}
+	return []Finding{NotChecked(name, "quota/"+c.Entity, question, Reason{Text: "its value is not known until the apply."}).Quietly()}
 }

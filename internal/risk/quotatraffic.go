@@ -28,7 +28,7 @@ type Writers struct {
 	// Recompressed has the topics with recent records for which Recompresses holds.
 	Recompressed []string
 	// NotRead says why topics may be missing, with the remedy.
-	NotRead string
+	NotRead Reason
 }
 
 // Lowers reports whether a quota gets a lower value that Findings has nothing to say about.
@@ -61,7 +61,7 @@ func (c QuotaChange) belowTraffic(writers Writers) []Finding {
 		return []Finding{Note("Quota may be below the recent traffic", fmt.Sprintf(
 			"%s Brokers compress the records of %s again, so the stored sizes do not show how much producers send. "+
 				"If they send more, they fall behind and time out. %s", change, display.TopicList(writers.Recompressed), remedy))}
-	case missing != "":
+	case missing.IsSet():
 		question := fmt.Sprintf("whether %s of %q is below its traffic", ProducerRate, c.Entity)
 		return []Finding{NotChecked(Outage, "quota/"+c.Entity, question, missing)}
 	case busiest.rate == 0:
@@ -90,13 +90,13 @@ func (c QuotaChange) difference(key string) string {
 
 func perSecond(bytes float64) string { return display.Bytes(int64(min(bytes, 1<<62))) + "/s" }
 
-// missing returns the first reason why a part of the traffic is unknown, or "".
-func (w Writers) missing() string {
+// missing returns the first reason why a part of the traffic is unknown.
+func (w Writers) missing() Reason {
 	reason := w.NotRead
 	for _, topic := range slices.Sorted(maps.Keys(w.Writes)) {
 		reason = cmp.Or(reason, w.Writes[topic].NotRead, w.Writes[topic].SizesNotRead)
-		if reason == "" && slices.ContainsFunc(w.Writes[topic].observe(), observed.hidesRecordSize) {
-			reason = fmt.Sprintf("all records of topic %q are in tiered storage, whose sizes brokers do not show. "+
+		if !reason.IsSet() && slices.ContainsFunc(w.Writes[topic].observe(), observed.hidesRecordSize) {
+			reason.Text = fmt.Sprintf("all records of topic %q are in tiered storage, whose sizes brokers do not show. "+
 				"Compare the rate with the metrics of the brokers.", topic)
 		}
 	}

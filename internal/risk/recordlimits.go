@@ -187,7 +187,7 @@ func (l RecordLimits) Findings(w Writes) []Finding {
 
 	title := fmt.Sprintf("topic %q", l.Topic)
 	findings := notesOf(title, effects)
-	if unchecked := linesOf(effects, func(e Effect) bool { return e.unchecked }); unchecked != "" {
+	if unchecked := whyUnchecked(effects); unchecked.IsSet() {
 		findings = append(findings, LimitsNotRead(l.Topic, title, unchecked))
 	}
 	return findings
@@ -215,11 +215,11 @@ func (l loweredLimit) effect(w Writes) (Effect, bool) {
 		return Effect{Difference: l.difference, Reason: doubt + " Check the producers before you apply.", Harmless: true,
 			summary: "New limit may reject records like the stored ones"}, true
 	}
-	return Effect{Difference: l.difference, Reason: display.Capitalize(missing), unchecked: true}, missing != ""
+	return Effect{Difference: l.difference, Reason: display.Capitalize(missing.Text), unchecked: true, isDenied: missing.IsDenied}, missing.IsSet()
 }
 
 // LimitsNotRead returns the finding for limits that could not be compared with the records. title names the entity.
-func LimitsNotRead(object, title, reason string) Finding {
+func LimitsNotRead(object, title string, reason Reason) Finding {
 	return NotChecked(Outage, object, "whether the new limits of "+title+" reject records", reason)
 }
 

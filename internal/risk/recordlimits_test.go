@@ -28,7 +28,7 @@ func TestRecentWrites(t *testing.T) {
 		"stray hides them":  {first: stampAt(0, year), newest: stampAt(0, year), want: "false true"},
 		"offline partition": {notRead: "no leader", want: "false true"},
 	} {
-		w := Writes{Partitions: []PartitionWrites{{FirstRecent: c.first, Newest: c.newest}}, NotRead: c.notRead, At: planTime}
+		w := Writes{Partitions: []PartitionWrites{{FirstRecent: c.first, Newest: c.newest}}, NotRead: Reason{Text: c.notRead}, At: planTime}
 		got := fmt.Sprint(w.Recent(), w.MaybeRecent())
 		if w.Recent() {
 			got += " " + w.LastWrite()
@@ -155,8 +155,8 @@ func TestRecordLimitsSayWhatWasNotRead(t *testing.T) {
 	limits := limitsOf(nil, "max.message.bytes=102400")
 
 	for reason, findings := range map[string][]Finding{
-		"No leader": limits.Findings(Writes{NotRead: "no leader"}),
-		"No sizes":  limits.Findings(Writes{Partitions: []PartitionWrites{{End: 1}}, SizesNotRead: "no sizes"}),
+		"No leader": limits.Findings(Writes{NotRead: Reason{Text: "no leader"}}),
+		"No sizes":  limits.Findings(Writes{Partitions: []PartitionWrites{{End: 1}}, SizesNotRead: Reason{Text: "no sizes"}}),
 	} {
 		if verdicts(findings) != "outage:t?" || !strings.Contains(findings[0].Detail, reason) {
 			t.Errorf("%s: %v", reason, findings)

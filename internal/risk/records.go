@@ -22,7 +22,7 @@ type Records struct {
 
 	// NotRead says why offsets or needed sizes are unknown, and GroupsNotRead why groups may be missing. Both
 	// have the remedy, and are empty if everything was read.
-	NotRead, GroupsNotRead string
+	NotRead, GroupsNotRead Reason
 }
 
 // Partition has the facts about one partition.

@@ -78,8 +78,8 @@ func OwnCredential(user, mechanism string, change CredentialChange) []Finding {
 		return []Finding{Harm(Lockout, object, "Terraform will change its own password", connects+
 			"After this change it cannot open new connections. Apply this change alone, then give the provider the new password.")}
 	case UnknownPassword:
-		return []Finding{NotChecked(Lockout, object, "whether Terraform changes its own password", connects+
-			"The planned password is not known until the apply.")}
+		return []Finding{NotChecked(Lockout, object, "whether Terraform changes its own password",
+			Reason{Text: connects + "The planned password is not known until the apply."})}
 	default:
 		return nil
 	}
@@ -101,7 +101,7 @@ func ProtectedCredential(user, mechanism string, change CredentialChange) []Find
 }
 
 // UnlistedCredential is the finding about a credential that the apply writes, and that Kafka may have already.
-func UnlistedCredential(user, mechanism, reason string) Finding {
+func UnlistedCredential(user, mechanism string, reason Reason) Finding {
 	return NotChecked(Lockout, "credential/"+user, fmt.Sprintf("whether user %q has a password for %s that the apply replaces", user, mechanism), reason)
 }
 

@@ -32,7 +32,7 @@ type Use struct {
 	// IsDoubtful says that the sign is no proof.
 	IsDoubtful bool
 	// NotRead says why it is unknown whether there is such an application, with the remedy.
-	NotRead string
+	NotRead Reason
 	// TopicIsPrefix and GroupIsPrefix say that the name stands for all that begin with it, which brokers may hide.
 	TopicIsPrefix, GroupIsPrefix bool
 }
@@ -46,7 +46,7 @@ func (u Use) needs(d Dialect) []need {
 		case name == "":
 		case kind == "Topic" && u.TopicIsPrefix, kind == "Group" && u.GroupIsPrefix:
 			needs = append(needs, need{scope{kind, prefixed, name}, operation})
-		case name == wildcard && (kind == "Topic" || u.NotRead != ""): // it stands for all
+		case name == wildcard && (kind == "Topic" || u.NotRead.IsSet()): // it stands for all
 			needs = append(needs, need{scope{kind, literal, name}, operation})
 		default:
 			needs = append(needs, need{d.resource(kind, name), operation})
@@ -139,7 +139,7 @@ func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 func (c *ACLChanges) addGuesses(uses []Use) []Use {
 	before := len(c.guessed)
 	for _, use := range uses {
-		if use.NotRead != "" || use.TransactionalID != "" {
+		if use.NotRead.IsSet() || use.TransactionalID != "" {
 			c.guessed = append(c.guessed, use)
 		}
 	}
@@ -218,11 +218,11 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 	case use.IsDoubtful || use.Topic == "":
 		return doubt(use, plan, got.describeLoss("has this access")), true
 	case isUnknown:
-		return NotChecked(Outage, object, question, "some attributes of an ACL are not known until the apply. "+use.Seen), true
-	case use.NotRead != "":
-		return NotChecked(Outage, object, question, use.NotRead+"\n\n"+plan), true
+		return NotChecked(Outage, object, question, Reason{Text: "some attributes of an ACL are not known until the apply. " + use.Seen}), true
+	case use.NotRead.IsSet():
+		return NotChecked(Outage, object, question, use.NotRead.With(plan)), true
 	case dependsOnDefault && f.Unprotected == Unreadable:
-		return NotChecked(Outage, object, question, f.Reason+"\n\n"+use.Seen+" "+plan), true
+		return NotChecked(Outage, object, question, f.Reason.With(use.Seen+" "+plan)), true
 	case dependsOnDefault:
 		return doubt(use, plan, "The result depends on allow.everyone.if.no.acl.found, whose value the brokers hide."), true
 	default:
@@ -300,11 +300,11 @@ func doubt(use Use, plan, reason string) Finding {
 }
 
 // hidesIDs reports whether the use stands for transactional IDs that could not be read.
-func (u Use) hidesIDs() bool { return u.TransactionalID != "" && u.NotRead != "" && u.IsDoubtful }
+func (u Use) hidesIDs() bool { return u.TransactionalID != "" && u.NotRead.IsSet() && u.IsDoubtful }
 
 // sign returns the sentence about what shows the application, or about why the provider could not look.
 func (u Use) sign() string {
-	return cmp.Or(u.Seen, fmt.Sprintf("The provider did not check whether topic %q is in use: %s", u.Topic, u.NotRead))
+	return cmp.Or(u.Seen, fmt.Sprintf("The provider did not check whether topic %q is in use: %s", u.Topic, u.NotRead.Text))
 }
 
 func lostAccess(use Use, plan string, got impact) Finding {
@@ -347,8 +347,8 @@ func ReadWithoutMembers(group, topic string, committed map[int32]int64, writes W
 	}
 
 	use.Seen = fmt.Sprintf("The provider did not check whether group %q, which has no members, still reads topic %q: %s",
-		group, topic, writes.NotRead)
-	return use, writes.NotRead != ""
+		group, topic, writes.NotRead.Text)
+	return use, writes.NotRead.IsSet()
 }
 
 // MayJoin reports whether a principal may be the one that runs the group of a use.
@@ -365,7 +365,7 @@ func (f ACLFacts) MayJoin(principal string, use Use) bool {
 
 // PossibleReads returns one use for each pair of a topic and a group that the threat may concern, as far as the ACLs of
 // its principal name them. It stands in for groups that cannot be listed, and reason says why.
-func (a Authorizer) PossibleReads(t Threat, reason string) []Use {
+func (a Authorizer) PossibleReads(t Threat, reason Reason) []Use {
 	principals := []string{t.Principal}
 	if t.Principal == everyone {
 		principals = append(principals, slices.Sorted(maps.Keys(a.byPrincipal))...)
@@ -421,10 +421,10 @@ func UsedCredential(user, mechanism string, change CredentialChange, uses []Use)
 		does, remedy = "writes the declared password again for", "That holds only if the password was changed outside Terraform. Check that it was not."
 	}
 
-	use := uses[max(0, slices.IndexFunc(uses, func(u Use) bool { return u.NotRead == "" }))]
+	use := uses[max(0, slices.IndexFunc(uses, func(u Use) bool { return !u.NotRead.IsSet() }))]
 	seen := fmt.Sprintf("The user has ACLs on topic %q. %s", use.Topic, use.sign())
 	if use.Topic == "" {
-		seen = "The provider did not check whether the user has ACLs on a topic in use: " + use.NotRead
+		seen = "The provider did not check whether the user has ACLs on a topic in use: " + use.NotRead.Text
 	}
 	if others := otherGroups(uses, use.Group); len(others) > 0 {
 		seen += " The user may also run " + groupList(others) + "."

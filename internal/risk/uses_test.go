@@ -138,7 +138,7 @@ func TestChangesOfACLsAddUpInEveryOrder(t *testing.T) {
 		"with either default":  {list{topic, group, write}, list{"-" + topic}, reader, MaybeOpen, outage},
 		"unreadable default":   {list{topic, group}, list{"-" + topic}, reader, Unreadable, outage + "?"},
 
-		"records not read": {list{write}, list{"-" + write}, Use{Topic: "orders", NotRead: "down"}, Closed, outage + "?"},
+		"records not read": {list{write}, list{"-" + write}, Use{Topic: "orders", NotRead: Reason{Text: "down"}}, Closed, outage + "?"},
 		"no proof":         {list{write}, list{"-" + write}, Use{Topic: "orders", IsDoubtful: true}, Closed, "note"},
 		"Connect's group":  {list{group}, list{"-" + group}, Use{Group: "billing"}, Closed, "note"},
 	} {
@@ -169,7 +169,7 @@ func TestGroupsThatCannotBeListed(t *testing.T) {
 		facts := clusterWith(terraform, append(c.other, topic, group)...)
 		findings := planOf(facts, []string{"-" + c.removed}, func(change ACLChange, changes *ACLChanges) []Finding {
 			threat := facts.Threats(change, changes)[0]
-			return facts.Outages(threat, facts.PossibleReads(threat, "denied"), changes)
+			return facts.Outages(threat, facts.PossibleReads(threat, Reason{Text: "denied"}), changes)
 		})
 		if got := worstOf(findings); got != c.want {
 			t.Errorf("%+v: %q", c, got)
@@ -289,7 +289,7 @@ func TestOlderBrokersReadACLsDifferently(t *testing.T) {
 
 func TestHiddenResourcesOfAPrefix(t *testing.T) {
 	const prefix = "Allow app Write Topic ord+"
-	hidden := Use{Topic: "ord", TopicIsPrefix: true, NotRead: "denied"}
+	hidden := Use{Topic: "ord", TopicIsPrefix: true, NotRead: Reason{Text: "denied"}}
 	found := outagesOf(clusterWith(terraform, prefix), hidden, prefix+" > Allow app Write Topic ord")
 	if got := verdicts(found); got != "outage:ord?" {
 		t.Errorf("The prefix becomes a whole name: %q", got)
@@ -318,7 +318,7 @@ func TestHiddenTransactionalIDsHaveTheirOwnNoteInEveryOrder(t *testing.T) {
 	facts := clusterWith(terraform, write, ids, "Allow two Write Topic orders")
 	uses := map[string]Use{
 		"Topic":           {Topic: "orders", Seen: "It got a record."},
-		"TransactionalID": {Topic: "orders", TransactionalID: "shop", Seen: "IDs are hidden.", NotRead: "denied", IsDoubtful: true},
+		"TransactionalID": {Topic: "orders", TransactionalID: "shop", Seen: "IDs are hidden.", NotRead: Reason{Text: "denied"}, IsDoubtful: true},
 	}
 
 	for _, plan := range [][]string{{"-" + write, "-" + ids}, {"-" + ids, "-" + write}} {

@@ -21,7 +21,7 @@ func TestGroupWithoutMembersRunsIfItHasReadARecentRecord(t *testing.T) {
 		"after the record":   {map[int32]int64{1: 6}, recent, "from the last hour"},
 		"at the record":      {map[int32]int64{1: 5}, recent, ""},
 		"a quiet partition":  {map[int32]int64{0: 9}, recent, ""},
-		"records are hidden": {map[int32]int64{1: 6}, Writes{NotRead: "no permission."}, "no permission."},
+		"records are hidden": {map[int32]int64{1: 6}, Writes{NotRead: Reason{Text: "no permission."}}, "no permission."},
 	} {
 		use, isSeen := ReadWithoutMembers("enricher", "clicks", c.committed, c.writes)
 		if isSeen != (c.says != "") || !strings.Contains(use.Seen, c.says) || !strings.Contains(use.Seen, `"enricher"`) {

@@ -18,17 +18,17 @@ const RecentWindow = time.Hour
 type Writes struct {
 	// Partitions are those that could be read, and NotRead says why others are missing, with the remedy.
 	Partitions []PartitionWrites
-	NotRead    string
+	NotRead    Reason
 	// At is the time of the reading.
 	At time.Time
 	// SizesNotRead says why PartitionWrites.Bytes may be missing, with the remedy.
-	SizesNotRead string
+	SizesNotRead Reason
 }
 
 // Logs has the logs of a topic on their leaders. NotRead says why some are missing, with the remedy.
 type Logs struct {
 	Partitions []history.Log
-	NotRead    string
+	NotRead    Reason
 }
 
 // WithSizes returns a copy with the bytes of each partition, and with the offsets that they belong to.
@@ -125,7 +125,7 @@ func (w Writes) Recent() bool { return !w.last().IsZero() }
 // MaybeRecent reports whether the topic is Recent, or the facts leave a doubt: a partition was not read, or a
 // timestamp far in the future hides later ones.
 func (w Writes) MaybeRecent() bool {
-	return w.Recent() || w.NotRead != "" ||
+	return w.Recent() || w.NotRead.IsSet() ||
 		slices.ContainsFunc(w.Partitions, func(p PartitionWrites) bool { return !p.FirstRecent.Time.IsZero() })
 }
 

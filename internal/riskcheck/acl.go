@@ -51,7 +51,7 @@ func aclLockouts(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 	switch {
 	case !apply:
 		return nil
-	case reason != "":
+	case reason.IsSet():
 		return risk.LockoutsNotRead(a.recorded, reason)
 	case facts.DependsOnDefault(a.recorded.Removed, a.recorded.Added):
 		facts = f.ACLsWithDefault(ctx)
@@ -64,7 +64,7 @@ func aclLockouts(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 
 func aclGaps(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 	facts, reason, apply := f.ACLs(ctx)
-	if !apply || reason != "" { // aclLockouts reports the reason
+	if !apply || reason.IsSet() { // aclLockouts reports the reason
 		return nil
 	}
 
@@ -78,7 +78,7 @@ func aclOutages(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 	switch {
 	case !apply:
 		return nil
-	case reason != "":
+	case reason.IsSet():
 		return risk.OutagesNotRead(a.recorded, reason)
 	}
 

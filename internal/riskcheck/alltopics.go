@@ -15,7 +15,7 @@ import (
 
 // AllTopics returns the topics of the cluster, sorted, and why some may be missing. Metadata leaves out the topics that
 // the principal may not describe, but the log directories show them.
-func (f *Facts) AllTopics(ctx context.Context) (names []string, reason string) {
+func (f *Facts) AllTopics(ctx context.Context) (names []string, reason risk.Reason) {
 	found := f.allTopics.Value(func() topicNames {
 		listed := f.topicNames(ctx)
 		sizes, err := f.PartitionSizes(ctx)
@@ -29,11 +29,11 @@ func (f *Facts) AllTopics(ctx context.Context) (names []string, reason string) {
 // allTopicConfigs has the results of AllTopicConfigs.
 type allTopicConfigs struct {
 	own     map[string]risk.Values
-	notRead string
+	notRead risk.Reason
 }
 
 // AllTopicConfigs returns the configs that each topic does not inherit, and why some topics may be missing.
-func (f *Facts) AllTopicConfigs(ctx context.Context) (own map[string]risk.Values, reason string) {
+func (f *Facts) AllTopicConfigs(ctx context.Context) (own map[string]risk.Values, reason risk.Reason) {
 	found := f.allTopicConfigs.Value(func() allTopicConfigs {
 		names, reason := f.AllTopics(ctx)
 		found := allTopicConfigs{make(map[string]risk.Values, len(names)), reason}

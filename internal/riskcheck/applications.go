@@ -86,7 +86,7 @@ func applicationOf(groups []*kafkaapi.ConsumerGroup, topic string) *kafkaapi.Con
 }
 
 // connectGroups returns the groups of the Kafka Connect clusters, and why some may be missing.
-func connectGroups(ctx context.Context, f *Facts) (names []string, reason string) {
+func connectGroups(ctx context.Context, f *Facts) (names []string, reason risk.Reason) {
 	groups, reason := f.Groups(ctx)
 	for _, group := range groups {
 		if group.ProtocolType == "connect" {

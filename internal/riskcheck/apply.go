@@ -5,7 +5,6 @@ package riskcheck
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -73,18 +72,4 @@ func (f *Facts) withoutCreated(ctx context.Context, topics []string) []string {
 		return topics
 	}
 	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return f.settings.HasCreated(ctx, topic) })
-}
-
-// The remedies for facts that brokers hide from a principal without an error.
-const (
-	needsAllGroups = `It needs both DESCRIBE on Cluster and DESCRIBE on Group "*".`
-	needsAllTopics = `It needs DESCRIBE on Topic "*".`
-	needsAllIDs    = `It needs DESCRIBE on TransactionalID "*".`
-)
-
-// namesPermission reports whether the reason for a missing fact is a missing permission. Rules get reasons as text.
-func namesPermission(reason string) bool {
-	return slices.ContainsFunc([]string{kafkaapi.MissingPermission, needsAllGroups, needsAllTopics, needsAllIDs}, func(sign string) bool {
-		return strings.Contains(reason, sign)
-	})
 }

@@ -20,10 +20,10 @@ type listedACLs struct {
 
 // ACLs returns the ACLs of the cluster, without the facts about resources that have none. It shares its request with
 // the refresh. reason says why they could not be listed, and apply is false if ACLs decide nothing in this cluster.
-func (f *Facts) ACLs(ctx context.Context) (facts risk.ACLFacts, reason string, apply bool) {
+func (f *Facts) ACLs(ctx context.Context) (facts risk.ACLFacts, reason risk.Reason, apply bool) {
 	listed := f.listedACLs(ctx)
 	if errors.Is(listed.err, kafkaapi.ErrNoAuthorizer) || errors.Is(listed.err, kafkaapi.ErrUnsupported) {
-		return risk.ACLFacts{}, "", false
+		return risk.ACLFacts{}, risk.Reason{}, false
 	}
 	return risk.ACLFacts{Authorizer: listed.authorizer}, notRead(listed.err), true
 }
@@ -66,11 +66,11 @@ func (f *Facts) ACLsWithDefault(ctx context.Context) risk.ACLFacts {
 // resourceNames leaves out a type that it cannot list. The rules then assume that each such resource is in use.
 func (f *Facts) resourceNames(ctx context.Context) map[string][]string {
 	existing := map[string][]string{}
-	if topics := f.topicNames(ctx); topics.notRead == "" {
+	if topics := f.topicNames(ctx); !topics.notRead.IsSet() {
 		existing["Topic"] = topics.names
 	}
 
-	if groups, reason := f.Groups(ctx); reason == "" {
+	if groups, reason := f.Groups(ctx); !reason.IsSet() {
 		existing["Group"] = make([]string, len(groups))
 		for i, group := range groups {
 			existing["Group"][i] = group.Name

@@ -124,8 +124,8 @@ func inheritedLoss(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Findi
 
 	topics, reason := f.AllTopicConfigs(ctx)
 	findings := c.forEach(ctx, f, topics, func(topic risk.Inheritance) []risk.Finding { return judgeLoss(ctx, f, topic.Loss()) })
-	if reason != "" {
-		findings = append(findings, risk.LossNotChecked(c.object(), c.Entity.String(), reason+"\n\n"+loss.Causes()))
+	if reason.IsSet() {
+		findings = append(findings, risk.LossNotChecked(c.object(), c.Entity.String(), reason.With(loss.Causes())))
 	}
 	return risk.DefaultFindings(c.Entity.String(), loss, findings)
 }
@@ -141,7 +141,7 @@ func inheritedLimits(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Fin
 
 	topics, reason := f.AllTopicConfigs(ctx)
 	findings := c.forEach(ctx, f, topics, func(topic risk.Inheritance) []risk.Finding { return judgeLimits(ctx, f, topic.RecordLimits()) })
-	if reason != "" {
+	if reason.IsSet() {
 		findings = append(findings, risk.LimitsNotRead(c.object(), c.Entity.String(), reason))
 	}
 	return findings
@@ -181,7 +181,7 @@ func inheritedMinimum(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Fi
 		return topic.Together(replication, c.earlier.ofTopics[topic.Topic].replicas)
 	})
 
-	if concernsAll && reason != "" {
+	if concernsAll && reason.IsSet() {
 		const question = "whether the changes of min.insync.replicas stop producers together"
 		findings = append(findings, risk.NotChecked(risk.Outage, c.object(), question, reason))
 	}

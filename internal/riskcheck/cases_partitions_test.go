@@ -37,7 +37,7 @@ func moveCases() cases {
 	}
 	unread := func(isExplained bool) *Replicas {
 		unread := copyOf(1)
-		unread.NotRead, unread.IsExplained = "no permission.", isExplained
+		unread.NotRead, unread.IsExplained = risk.Reason{Text: "no permission."}, isExplained
 		return unread
 	}
 

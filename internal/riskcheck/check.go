@@ -27,7 +27,7 @@ func (alone) record(*Facts) {}
 // judgedOffline is a Change that must not pass while the cluster's address is unknown. All others do, because the
 // cluster is usually new.
 type judgedOffline interface {
-	offline(reason string) []risk.Finding
+	offline(reason risk.Reason) []risk.Finding
 }
 
 // check finds one kind of harm in one kind of Change.
@@ -66,7 +66,7 @@ const (
 func Check(ctx context.Context, f *Facts, change Change) []risk.Finding {
 	if f.kafka == nil {
 		if judged, ok := change.(judgedOffline); ok && f.settings.Offline != "" {
-			return judged.offline(f.settings.Offline)
+			return judged.offline(risk.Reason{Text: f.settings.Offline})
 		}
 		return nil
 	}
@@ -91,12 +91,8 @@ func runChecks(ctx context.Context, f *Facts, change Change) []risk.Finding {
 func (c check) run(ctx context.Context, f *Facts, change Change) []risk.Finding {
 	findings := c.judge(ctx, f, change)
 	for i, finding := range findings {
-		switch {
-		case !finding.IsNotChecked():
-		case c.ifUnread == notes:
+		if finding.IsNotChecked() && c.ifUnread == notes {
 			findings[i] = finding.AsNote()
-		case namesPermission(finding.Detail):
-			findings[i].IsDenied = true
 		}
 	}
 

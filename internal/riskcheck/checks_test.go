@@ -4,6 +4,8 @@ package riskcheck
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -12,7 +14,7 @@ import (
 
 func TestChecksThatPassWithoutTheirFactsHaveANote(t *testing.T) {
 	unchecked := func(context.Context, *Facts, Change) []risk.Finding {
-		return []risk.Finding{risk.NotChecked(risk.Outage, "orders", "this", "no permission.")}
+		return []risk.Finding{risk.NotChecked(risk.Outage, "orders", "this", risk.Reason{Text: "no permission."})}
 	}
 
 	for ifUnread, isNote := range map[unread]bool{fails: false, notes: true} {
@@ -41,4 +43,17 @@ func TestFindingsOfAChangeHaveTheOrderOfTheList(t *testing.T) {
 
 	findings := Check(t.Context(), cluster.facts(), TopicDeletion{Topic: "orders"})
 	want{harm("data_loss:orders"), harm("outage:orders")}.check(t, findings)
+}
+
+// An apply goes on without a permission, and stops after any other error.
+func TestOnlyTheErrorDecidesWhetherAFactIsDenied(t *testing.T) {
+	denial := deniedFor(readOffsets)
+	for err, isDenied := range map[error]bool{fmt.Errorf("offsets: %w", denial): true, errors.New(denial.Error()): false} {
+		cluster := given{topic("orders", "", records(1, day)), failing(readOffsets, err)}.cluster()
+
+		found := Check(t.Context(), cluster.facts(), setTopic("orders", "retention.ms=1"))
+		if len(found) != 1 || !found[0].IsNotChecked() || found[0].IsDenied != isDenied {
+			t.Errorf("%v: %+v, want denied: %t", err, found, isDenied)
+		}
+	}
 }

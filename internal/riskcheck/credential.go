@@ -51,7 +51,7 @@ func (c Credential) lockout(protected []string) []risk.Finding {
 		return risk.ProtectedCredential(c.User, c.Mechanism, c.Change)
 	case slices.Contains(protected, ""):
 		return []risk.Finding{risk.NotChecked(risk.Lockout, "credential/"+c.User,
-			fmt.Sprintf("whether %q is protected", c.principal()), "protected_principals is not known until the apply.")}
+			fmt.Sprintf("whether %q is protected", c.principal()), risk.Reason{Text: "protected_principals is not known until the apply."})}
 	default:
 		return nil
 	}

@@ -28,7 +28,7 @@ func (d TopicDeletion) loss() risk.Loss {
 	return risk.LossByDeletion(d.Topic, d.Reason)
 }
 
-func (d TopicDeletion) offline(reason string) []risk.Finding {
+func (d TopicDeletion) offline(reason risk.Reason) []risk.Finding {
 	return d.loss().Findings(risk.Records{NotRead: reason})
 }
 
@@ -49,7 +49,7 @@ func deletedRecords(ctx context.Context, f *Facts, d TopicDeletion) []risk.Findi
 func deletedFromStreams(ctx context.Context, f *Facts, d TopicDeletion) []risk.Finding {
 	users := usersOf(ctx, f, d.Topic)
 	if d.IsBlocked {
-		users.NotRead = ""
+		users.NotRead = risk.Reason{}
 	}
 	return users.Deletion(d.Topic)
 }

@@ -35,7 +35,7 @@ func (f *Facts) LacksRecords(ctx context.Context, topic risk.Moved, partitions [
 		// The leaders come second. Records that all replicas delete in between then do not look lost.
 		first := f.kafka.FirstOffsetsAt(ctx, broker, topic.Topic, ids)
 		leaders := f.Records(ctx, topic.Topic, ids...)
-		if leaders.NotRead == "" && slices.ContainsFunc(leaders.Partitions, func(p risk.Partition) bool { return first[p.ID] > p.Start }) {
+		if !leaders.NotRead.IsSet() && slices.ContainsFunc(leaders.Partitions, func(p risk.Partition) bool { return first[p.ID] > p.Start }) {
 			return true
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // groupIndex has the groups of the cluster, and why some may be missing.
@@ -18,18 +19,18 @@ type groupIndex struct {
 	all []*kafkaapi.ConsumerGroup
 	// ofTopic has the groups that have an offset for a topic, or members that read it.
 	ofTopic map[string][]*kafkaapi.ConsumerGroup
-	notRead string
+	notRead risk.Reason
 }
 
 // Groups returns all groups of the cluster, sorted by name. They are read once in a plan. reason says why some may be
 // missing and what to do, and is empty if none is.
-func (f *Facts) Groups(ctx context.Context) (groups []*kafkaapi.ConsumerGroup, reason string) {
+func (f *Facts) Groups(ctx context.Context) (groups []*kafkaapi.ConsumerGroup, reason risk.Reason) {
 	index := f.groups(ctx)
 	return index.all, index.notRead
 }
 
 // GroupsOf is Groups for those that have an offset for a topic, or members that read it.
-func (f *Facts) GroupsOf(ctx context.Context, topic string) (groups []*kafkaapi.ConsumerGroup, reason string) {
+func (f *Facts) GroupsOf(ctx context.Context, topic string) (groups []*kafkaapi.ConsumerGroup, reason risk.Reason) {
 	index := f.groups(ctx)
 	return index.ofTopic[topic], index.notRead
 }
@@ -41,7 +42,8 @@ func (f *Facts) groups(ctx context.Context) groupIndex {
 		index := indexGroups(groups)
 		index.notRead = notRead(err)
 		if denied, ok := errors.AsType[*kafkaapi.Error](err); ok && denied.Permission != "" {
-			index.notRead = fmt.Sprintf("the principal lacks %s, so brokers may hide groups. %s", denied.Permission, needsAllGroups)
+			index.notRead.Text = fmt.Sprintf("the principal lacks %s, so brokers may hide groups. "+
+				`It needs both DESCRIBE on Cluster and DESCRIBE on Group "*".`, denied.Permission)
 		}
 		return index
 	})

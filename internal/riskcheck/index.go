@@ -43,7 +43,7 @@ func inheritedIndex(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Find
 		described := f.AllPartitions(ctx)[topic.Topic]
 		return onItsBrokers(topic, described).SmallerIndex(sizedPartitions(described, sizes[topic.Topic]))
 	})
-	if reason != "" {
+	if reason.IsSet() {
 		findings = append(findings, risk.IndexNotRead(c.object(), "all topics", reason))
 	}
 	return findings

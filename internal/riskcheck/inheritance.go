@@ -26,7 +26,7 @@ type describedTopic struct {
 // markDenied marks the findings about an inherited value that only a permission would show.
 func (t describedTopic) markDenied(findings []risk.Finding) []risk.Finding {
 	for i, f := range findings {
-		findings[i].IsDenied = t.hidesDefaults && f.HasUnknown
+		findings[i].IsDenied = f.IsDenied || t.hidesDefaults && f.HasUnknown
 	}
 	return findings
 }

@@ -34,7 +34,9 @@ func (c Configs) concerns(names ...risk.Name) bool {
 	return slices.ContainsFunc(names, func(name risk.Name) bool { return risk.Concerns(name, c.Change.Keys()) })
 }
 
-func (c Configs) explain(err error) string { return diagnostics.Explain(err, "", c.Secrets...) }
+func (c Configs) explain(err error) risk.Reason {
+	return ReasonOf(err, diagnostics.Explain(err, "", c.Secrets...))
+}
 
 // edit returns the change as that of one level.
 func (c Configs) edit() risk.Edit {

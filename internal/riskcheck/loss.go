@@ -28,7 +28,7 @@ func judgeLoss(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
 	for _, add := range []func(context.Context, risk.Loss, *risk.Records){
 		f.addKeptSoon, f.addKept, f.addSizes, f.addGroups, f.addMarkers, f.addRecent,
 	} {
-		if records.NotRead == "" && loss.DeletesSoon(records) {
+		if !records.NotRead.IsSet() && loss.DeletesSoon(records) {
 			add(ctx, loss, &records)
 		}
 	}
@@ -102,7 +102,7 @@ func (f *Facts) addSizes(ctx context.Context, loss risk.Loss, records *risk.Reco
 
 // sizesFor returns the bytes of the partitions, and why some are missing. For a move, only their leaders are asked, so
 // that another broker which hangs costs no time.
-func (f *Facts) sizesFor(ctx context.Context, loss risk.Loss) (sizes map[int32]int64, reason string) {
+func (f *Facts) sizesFor(ctx context.Context, loss risk.Loss) (sizes map[int32]int64, reason risk.Reason) {
 	only := loss.Partitions()
 	if len(only) == 0 {
 		all, err := f.PartitionSizes(ctx)

@@ -40,7 +40,7 @@ func newTopicOutage(ctx context.Context, f *Facts, t NewTopic) []risk.Finding {
 
 	findings := risk.TopicOutage(t.Name, change)
 	if t.IsUnknown {
-		unknown := outageNotRead(t.Name, kafkaapi.Topic(t.Name).String(), "they are not known until the apply.")
+		unknown := outageNotRead(t.Name, kafkaapi.Topic(t.Name).String(), risk.Reason{Text: "they are not known until the apply."})
 		findings = append(findings, unknown.Quietly())
 	}
 	return findings
@@ -59,7 +59,8 @@ type UnnamedConfigs struct {
 
 // unnamedRisks has no warnings, because such a topic is usually new.
 func unnamedRisks(_ context.Context, _ *Facts, c UnnamedConfigs) []risk.Finding {
-	const title, reason = "this resource", "its topic or broker is not known until the apply. Use a name that is known at plan."
+	const title = "this resource"
+	reason := risk.Reason{Text: "its topic or broker is not known until the apply. Use a name that is known at plan."}
 
 	var findings []risk.Finding
 	if risk.Concerns(risk.DataLoss, c.Keys) {

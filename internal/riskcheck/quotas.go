@@ -40,7 +40,7 @@ func (f *Facts) Quotas(ctx context.Context) (allQuotas, error) {
 func lowQuotas(ctx context.Context, f *Facts, q Quotas) []risk.Finding {
 	all, err := f.Quotas(ctx)
 	if err != nil {
-		reason := diagnostics.Explain(err, "")
+		reason := ReasonOf(err, diagnostics.Explain(err, ""))
 		return []risk.Finding{risk.NotChecked(risk.Outage, "quota/"+q.Name, "whether a change of quotas stops clients", reason)}
 	}
 
@@ -117,12 +117,12 @@ func writersOf(ctx context.Context, f *Facts, all allQuotas, e kafkaapi.QuotaEnt
 }
 
 // Recompressed returns those of the topics whose records brokers compress again, and why some may be missing.
-func (f *Facts) Recompressed(ctx context.Context, topics []string) (found []string, reason string) {
+func (f *Facts) Recompressed(ctx context.Context, topics []string) (found []string, reason risk.Reason) {
 	options := kafkaapi.DescribeConfigsOptions{Keys: []string{risk.Compression}}
 	return recompressedAmong(f.kafka.DescribeConfigs(ctx, topicEntities(topics), options))
 }
 
-func recompressedAmong(topics []kafkaapi.EntityConfigs) (found []string, reason string) {
+func recompressedAmong(topics []kafkaapi.EntityConfigs) (found []string, reason risk.Reason) {
 	for _, topic := range topics {
 		switch codec, _ := kafkaapi.FindConfig(topic.Configs, risk.Compression); {
 		case errors.Is(topic.Err, kafkaapi.ErrUnknownTopic):

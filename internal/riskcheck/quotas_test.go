@@ -19,7 +19,7 @@ func TestUnreadCompressionHasAReason(t *testing.T) {
 		{Entity: kafkaapi.Topic("plain"), Configs: []kafkaapi.Config{{Name: risk.Compression, Value: "producer"}}},
 		{Entity: kafkaapi.Topic("packed"), Configs: []kafkaapi.Config{{Name: risk.Compression, Value: "zstd"}}},
 	})
-	if !slices.Equal(found, []string{"packed"}) || !strings.Contains(reason, "permission") {
-		t.Errorf("%q, with the reason %q", found, reason)
+	if !slices.Equal(found, []string{"packed"}) || !strings.Contains(reason.Text, "permission") {
+		t.Errorf("%q, with the reason %q", found, reason.Text)
 	}
 }

@@ -38,17 +38,22 @@ func (f *Facts) Records(ctx context.Context, topic string, only ...int32) risk.R
 }
 
 // notRead returns why a fact is missing and what to do, empty without an error.
-func notRead(err error) string {
+func notRead(err error) risk.Reason {
 	switch {
 	case err == nil:
-		return ""
+		return risk.Reason{}
 	case errors.Is(err, kafkaapi.ErrNoLeader):
-		return diagnostics.Explain(err, "Start the brokers that are down, and plan again.")
+		return ReasonOf(err, diagnostics.Explain(err, "Start the brokers that are down, and plan again."))
 	case errors.Is(err, kafkaapi.ErrUnsupported):
-		return diagnostics.Explain(err, "Check it with the tools of your platform.")
+		return ReasonOf(err, diagnostics.Explain(err, "Check it with the tools of your platform."))
 	default:
-		return diagnostics.Explain(err, "")
+		return ReasonOf(err, diagnostics.Explain(err, ""))
 	}
+}
+
+// ReasonOf returns the reason for a fact that is missing after an error. text explains the error.
+func ReasonOf(err error, text string) risk.Reason {
+	return risk.Reason{Text: text, IsDenied: errors.Is(err, kafkaapi.ErrNotAuthorized)}
 }
 
 func (f *Facts) offsets() offsetReader {

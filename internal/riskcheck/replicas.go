@@ -17,7 +17,7 @@ type Replicas struct {
 	// Minimum is min.insync.replicas as any broker describes it for the topic. NotRead says why the resource could
 	// not read it, with the remedy. IsExplained says that the resource has a warning about that.
 	Minimum     kafkaapi.Config
-	NotRead     string
+	NotRead     risk.Reason
 	IsExplained bool
 
 	// Fewer has a partition that loses replicas, and PlannedMinimum the min.insync.replicas that it then has.
@@ -31,7 +31,7 @@ type Replicas struct {
 func (r *Replicas) MovesReplicas() bool { return len(r.Copied)+len(r.Shrunk)+len(r.Added) > 0 }
 
 func (r *Replicas) record(f *Facts) {
-	if r.MovesReplicas() && r.NotRead == "" {
+	if r.MovesReplicas() && !r.NotRead.IsSet() {
 		r.edits = f.planReplicas(r.ReplicaChange).edits(r.Topic)
 	}
 }
@@ -39,7 +39,7 @@ func (r *Replicas) record(f *Facts) {
 // tooFewReplicas judges the change with the min.insync.replicas of each of its brokers, and with the changes that
 // other resources plan for it.
 func tooFewReplicas(ctx context.Context, f *Facts, r *Replicas) []risk.Finding {
-	if r.NotRead != "" {
+	if r.NotRead.IsSet() {
 		question := fmt.Sprintf("whether topic %q has enough replicas for its min.insync.replicas", r.Topic)
 		finding := risk.NotChecked(risk.Outage, r.Topic, question, r.NotRead)
 		finding.Quiet = r.IsExplained

@@ -33,7 +33,7 @@ func (c *TopicConfigs) record(f *Facts) {
 	}
 }
 
-func (c *TopicConfigs) offline(reason string) []risk.Finding {
+func (c *TopicConfigs) offline(reason risk.Reason) []risk.Finding {
 	if !c.concerns(risk.DataLoss) {
 		return nil
 	}
@@ -43,7 +43,7 @@ func (c *TopicConfigs) offline(reason string) []risk.Finding {
 // withTopic reads the topic once for all checks. It calls unread with the reason if that fails, and neither function if
 // the topic does not exist.
 func (c *TopicConfigs) withTopic(
-	ctx context.Context, f *Facts, read func(describedTopic) []risk.Finding, unread func(object, title, reason string) risk.Finding,
+	ctx context.Context, f *Facts, read func(describedTopic) []risk.Finding, unread func(object, title string, reason risk.Reason) risk.Finding,
 ) []risk.Finding {
 	topic := c.topic.Value(func() describedTopic { return f.TopicConfigs(ctx, c) })
 
@@ -80,7 +80,7 @@ func topicOutage(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Finding 
 	}, outageNotRead)
 }
 
-func outageNotRead(object, title, reason string) risk.Finding {
+func outageNotRead(object, title string, reason risk.Reason) risk.Finding {
 	return risk.ConfigsNotRead(risk.Outage, object, title, reason)
 }
 
@@ -106,14 +106,14 @@ func topicOfConnect(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Findi
 
 		workers, reason := connectGroups(ctx, f)
 		findings := risk.ConnectOutage(c.Entity.Name, changes[i], workers)
-		if len(findings) == 0 && reason != "" {
+		if len(findings) == 0 && reason.IsSet() {
 			return []risk.Finding{connectNotRead(c.Entity.Name, c.Entity.String(), reason)}
 		}
 		return findings
 	}, connectNotRead)
 }
 
-func connectNotRead(object, title, reason string) risk.Finding {
+func connectNotRead(object, title string, reason risk.Reason) risk.Finding {
 	return risk.NotChecked(risk.Outage, object, "whether Kafka Connect needs "+title+" compacted", reason)
 }
 

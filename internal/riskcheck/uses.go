@@ -38,7 +38,7 @@ func (f *Facts) Uses(ctx context.Context, t risk.Threat) []risk.Use {
 // They name only groups that it may join.
 func (f *Facts) TopicsInUse(ctx context.Context, principal string) []risk.Use {
 	facts, reason, _ := f.ACLs(ctx)
-	if reason != "" {
+	if reason.IsSet() {
 		return []risk.Use{{NotRead: reason}}
 	}
 
@@ -67,7 +67,7 @@ func (f *Facts) TopicsInUse(ctx context.Context, principal string) []risk.Use {
 	}
 
 	uses = append(f.writers(ctx, acls...), ofOthers...)
-	if _, reason := f.Groups(ctx); reason != "" {
+	if _, reason := f.Groups(ctx); reason.IsSet() {
 		uses = append(uses, risk.Use{Topic: acls[0].ResourceName, NotRead: reason})
 	}
 	return uses
@@ -93,7 +93,7 @@ func (f *Facts) readers(ctx context.Context, t risk.Threat) []risk.Use {
 	uses = append(uses, f.readsWithoutMembers(ctx, func(use risk.Use) bool {
 		return t.ResourceType == "Group" && t.Covers(use.Group) || t.ResourceType == "Topic" && t.Covers(use.Topic)
 	})...)
-	if _, reason := f.Groups(ctx); reason != "" {
+	if _, reason := f.Groups(ctx); reason.IsSet() {
 		uses = append(uses, f.listedACLs(ctx).authorizer.PossibleReads(t, reason)...)
 	}
 	return uses
@@ -107,7 +107,7 @@ func (f *Facts) reads(ctx context.Context) []risk.Use {
 		var uses []risk.Use
 		for _, group := range groups {
 			uses = append(uses, readsOf(group)...)
-			if isHidden := group.Members < 0 && reason != ""; !isHidden {
+			if isHidden := group.Members < 0 && reason.IsSet(); !isHidden {
 				uses = append(uses, f.internalTopics(ctx, group)...)
 			}
 		}
@@ -182,9 +182,9 @@ func (f *Facts) streamsWriters(ctx context.Context, t risk.Threat) []risk.Use {
 		}
 	}
 
-	if _, reason := f.Groups(ctx); reason != "" {
+	if _, reason := f.Groups(ctx); reason.IsSet() {
 		uses = append(uses, risk.Use{Topic: topics[0], IsDoubtful: true,
-			Seen: fmt.Sprintf("The provider did not check whether a Kafka Streams application writes topic %q: %s", topics[0], reason)})
+			Seen: fmt.Sprintf("The provider did not check whether a Kafka Streams application writes topic %q: %s", topics[0], reason.Text)})
 	}
 	return uses
 }
@@ -249,10 +249,10 @@ func (f *Facts) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
 		switch w := writes[topic]; {
 		case w.Recent():
 			uses = append(uses, risk.Use{Topic: topic, Seen: fmt.Sprintf("Topic %q got a record %s.", topic, w.LastWrite())})
-		case w.NotRead != "" && topic == kafkaapi.UnprotectedTopic:
+		case w.NotRead.IsSet() && topic == kafkaapi.UnprotectedTopic:
 			uses = append(uses, risk.Use{Topic: "*",
-				NotRead: "the principal may not describe all topics. " + needsAllTopics})
-		case w.NotRead != "":
+				NotRead: risk.Reason{Text: `the principal may not describe all topics. It needs DESCRIBE on Topic "*".`, IsDenied: true}})
+		case w.NotRead.IsSet():
 			isPrefix := slices.ContainsFunc(acls, func(acl risk.ACL) bool { return acl.IsPattern() && acl.ResourceName == topic })
 			uses = append(uses, risk.Use{Topic: topic, TopicIsPrefix: isPrefix, NotRead: w.NotRead})
 		case w.MaybeRecent():
@@ -261,7 +261,7 @@ func (f *Facts) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
 		}
 	}
 
-	if reason != "" {
+	if reason.IsSet() {
 		uses = append(uses, risk.Use{Topic: acls[0].ResourceName, NotRead: reason})
 	}
 	return uses
@@ -269,7 +269,7 @@ func (f *Facts) writers(ctx context.Context, acls ...risk.ACL) []risk.Use {
 
 // topicsOf returns the topics that ACLs apply to. Brokers list only topics that the principal may describe. So a
 // prefix counts as a topic itself, and reading it fails if such topics are hidden.
-func (f *Facts) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string, reason string) {
+func (f *Facts) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string, reason risk.Reason) {
 	for _, acl := range acls {
 		switch {
 		case acl.IsPattern() && acl.ResourceName == "*":
@@ -296,7 +296,7 @@ func (f *Facts) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string,
 
 type topicNames struct {
 	names   []string
-	notRead string
+	notRead risk.Reason
 }
 
 func (f *Facts) topicNames(ctx context.Context) topicNames {
@@ -310,7 +310,7 @@ func (f *Facts) topicNames(ctx context.Context) topicNames {
 // during a transaction. So that every plan says the same, an ID gets the active topics that its principal may write.
 func (f *Facts) transactionalWriters(ctx context.Context, t risk.Threat) []risk.Use {
 	active, reason := f.transactions(ctx, t.ACL)
-	if len(active) == 0 && reason == "" {
+	if len(active) == 0 && !reason.IsSet() {
 		return nil
 	}
 
@@ -329,14 +329,14 @@ func (f *Facts) transactionalWriters(ctx context.Context, t risk.Threat) []risk.
 		}
 	}
 
-	if reason == "" {
+	if !reason.IsSet() {
 		return uses
 	}
 
 	// The records of a topic do not show whether they came with one of these IDs, so this is only a doubt.
 	for _, use := range topics {
 		use.TransactionalID, use.NotRead, use.IsDoubtful = t.ResourceName, reason, true
-		use.Seen = strings.TrimSpace(use.Seen + " The provider did not check which transactional IDs are in use: " + reason)
+		use.Seen = strings.TrimSpace(use.Seen + " The provider did not check which transactional IDs are in use: " + reason.Text)
 		uses = append(uses, use)
 	}
 	return uses
@@ -348,7 +348,7 @@ type transactionalIDs struct {
 }
 
 // transactions returns the transactional IDs of an ACL that had a transaction in the last hour, and why some may be missing.
-func (f *Facts) transactions(ctx context.Context, acl risk.ACL) (active []string, reason string) {
+func (f *Facts) transactions(ctx context.Context, acl risk.ACL) (active []string, reason risk.Reason) {
 	listed := f.transactionalIDs.Value(func() transactionalIDs {
 		ids, err := f.kafka.TransactionalIDs(ctx)
 		return transactionalIDs{ids, err}
@@ -373,7 +373,7 @@ func (f *Facts) transactions(ctx context.Context, acl risk.ACL) (active []string
 
 	may, err := f.kafka.MayDescribeTransactionalID(ctx, acl.ResourceName)
 	if err == nil && !may {
-		return active, "brokers hide transactional IDs from the principal. " + needsAllIDs
+		return active, risk.Reason{Text: `brokers hide transactional IDs from the principal. It needs DESCRIBE on TransactionalID "*".`, IsDenied: true}
 	}
 	return active, notRead(err)
 }

@@ -17,7 +17,7 @@ func TestVerdictOfAWrite(t *testing.T) {
 	const passes, warns, stops = diag.SeverityInvalid, diag.SeverityWarning, diag.SeverityError
 	harm := func(name risk.Name, object string) risk.Finding { return risk.Harm(name, object, "Summary", "Detail.") }
 	loss, outage := harm(risk.UnreadDataLoss, "orders"), harm(risk.Outage, "orders")
-	unread := risk.LossNotChecked("orders", "the topic", "a reason.")
+	unread := risk.LossNotChecked("orders", "the topic", risk.Reason{Text: "a reason."})
 	denied := unread
 	denied.IsDenied = true
 	all := risk.Names()

@@ -240,7 +240,7 @@ func (p *operation) minInSyncChange(ctx context.Context, c comparison) riskcheck
 		change.Minimum, err = p.configs.minInSync()
 	}
 	if err != nil {
-		change.NotRead = fmt.Sprintf("%s To skip this check, add %q to skip_checks.", explain(err), checkMinInSync)
+		change.NotRead = riskcheck.ReasonOf(err, fmt.Sprintf("%s To skip this check, add %q to skip_checks.", explain(err), checkMinInSync))
 	}
 
 	if shrunk := c.fewerReplicas(c.minInSync + 1); len(shrunk) > 0 && shrunk[0] < len(c.target) {

@@ -62,7 +62,7 @@ func (p *operation) noteUnknownMoves(ctx context.Context) {
 	question := fmt.Sprintf("whether topic %q keeps enough replicas, also during a copy, "+
 		"or whether its partitions inherit harmful configs from new brokers", p.Topic)
 	reason := p.Config.firstUnknown(ctx) + " is not known until the apply. Set it to a value that is known at plan."
-	p.diags.Append(p.run.Report(risk.NotChecked(risk.Outage, p.Topic, question, reason).AsNote())...)
+	p.diags.Append(p.run.Report(risk.NotChecked(risk.Outage, p.Topic, question, risk.Reason{Text: reason}).AsNote())...)
 }
 
 // mayMove reports whether a configuration declares other replicas for the partitions in state, or unknown ones.

@@ -159,7 +159,7 @@ func (w *work) risks(ctx context.Context, moves *riskcheck.Moves) (changes []ris
 			change.Brokers = append(append(change.Brokers, p.Replicas...), w.copies(p)...)
 		}
 		if t.configsErr != nil { // the one warning of the plan names these topics
-			change.NotRead, change.IsExplained = explain(t.configsErr), true
+			change.NotRead, change.IsExplained = riskcheck.ReasonOf(t.configsErr, explain(t.configsErr)), true
 		}
 		changes = append(changes, change)
 	}
