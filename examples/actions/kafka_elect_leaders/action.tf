@@ -1,3 +1,4 @@
+# Old records are lost if an elected replica has or had a shorter retention than its leader.
 # terraform apply -invoke=action.kafka_elect_leaders.all
 action "kafka_elect_leaders" "all" {}
 
