@@ -57,6 +57,20 @@ func TestOAuthTokensOfTheUserAreSentAfterTheirEnd(t *testing.T) {
 	}
 }
 
+func TestOnlyATokenFileIsRenewedByAnotherProgram(t *testing.T) {
+	file := fileWith(t, "t")
+	for members, want := range map[string]bool{
+		`"token": "t"`:                        false,
+		fmt.Sprintf(`"token_file": %q`, file): true,
+		fmt.Sprintf(`"token_url": "https://tokens.test", "client_id": "c", "client_assertion_file": %q`, file): false,
+	} {
+		client, diags := optionsOf(t, `"sasl": {"mechanism": "OAUTHBEARER", "oauthbearer": {`+members+`}}`, "")
+		if len(diags) > 0 || client.SASL.HasTokenFile != want {
+			t.Errorf("%s: want %t, %v", members, want, diags)
+		}
+	}
+}
+
 // The provider cannot know when an opaque token or temporary keys of AWS expire.
 func TestAdviceForARejectedTokenNamesExpiry(t *testing.T) {
 	stubAWS(t)

@@ -185,6 +185,7 @@ func (s saslBlock) settings(ctx context.Context, tls tlsBlock, diags *diag.Diagn
 	switch mechanism {
 	case oauthBearer:
 		sasl.Tokens = s.tokens(tls, diags)
+		_, sasl.HasTokenFile = sasl.Tokens.(credentials.FileTokens)
 		if token, ok := s.firstSet("oauthbearer.token", "oauthbearer.token_file"); ok {
 			sasl.TokenSetting, sasl.TokenFix = token.attribute, "Check that the token in {} is for this cluster and has not expired."
 		} else {

@@ -91,6 +91,8 @@ const (
 	// keepRejection is long enough for all requests of a plan, and short enough that an apply which
 	// creates the user can still succeed.
 	keepRejection = 30 * time.Second
+	// keepExpiredToken is for the token of a file, which may have a new one at any moment.
+	keepExpiredToken = time.Second
 	// A failure that took slowFailure is returned again for keepSlowFailure. A plan of a thousand topics
 	// then waits for one timeout, not for a hundred.
 	slowFailure     = time.Second

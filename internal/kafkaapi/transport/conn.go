@@ -74,7 +74,7 @@ func (c *Client) open(ctx context.Context, address string) (*conn, error) {
 	cn.close()
 	// Kafka accepts a token that has just expired, because clocks differ, and closes the connection at the next request.
 	if cn.socket.isLoggingIn() || IsClosed(err) && cn.login.expiry() != "" {
-		return nil, c.finalRejection(address, c.explainSASL(ctx, cn, err))
+		return nil, c.finalRejection(cn, c.explainSASL(ctx, cn, err))
 	}
 	return nil, c.explainFirstRequest(ctx, address, handshake, err)
 }

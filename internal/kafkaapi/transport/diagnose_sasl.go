@@ -22,14 +22,19 @@ import (
 
 // finalRejection returns a *ConnectError if the credentials were rejected, and notes it, so that they are not
 // sent again. Otherwise it returns err.
-func (c *Client) finalRejection(address string, err error) error {
+func (c *Client) finalRejection(cn *conn, err error) error {
 	if !errors.Is(err, ErrAuthentication) {
 		return err
 	}
 	found := (&Fault{Found: err.Error()}).fix(c.opts.SASL.credential())
 	errors.As(err, &found)
-	rejected := &ConnectError{Found: []string{address + ": " + found.Found}, Err: ErrAuthentication, kind: "authentication failed", fix: c.remedy(found)}
-	c.rejected.note(rejected, keepRejection)
+	rejected := &ConnectError{Found: []string{cn.address + ": " + found.Found}, Err: ErrAuthentication, kind: "authentication failed", fix: c.remedy(found)}
+
+	keep := keepRejection
+	if cn.login.expiry() != "" && cn.login.HasTokenFile {
+		keep = keepExpiredToken
+	}
+	c.rejected.note(rejected, keep)
 	return rejected
 }
 
@@ -88,7 +93,7 @@ func (c *Client) explainRenewal(ctx context.Context, cn *conn, err error) error 
 	case isRejection && (cn.login.Tokens != nil || cn.login.Kerberos != nil):
 		return fmt.Errorf("%w: %s%s", errNotRenewed, message, cn.login.expiry())
 	case errors.Is(explained, ErrAuthentication) || ctx.Err() != nil:
-		return c.finalRejection(cn.address, explained)
+		return c.finalRejection(cn, explained)
 	}
 	return fmt.Errorf("%w: %w", errNotRenewed, explained)
 }

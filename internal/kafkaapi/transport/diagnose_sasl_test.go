@@ -4,8 +4,11 @@ package transport
 
 import (
 	"encoding/base64"
+	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestDescribeToken(t *testing.T) {
@@ -25,5 +28,34 @@ func TestDescribeToken(t *testing.T) {
 		if got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestOnlyAnExpiredTokenOfAFileIsTriedAgainSoon(t *testing.T) {
+	jwt := func(claims string) string {
+		return "e30." + base64.RawURLEncoding.EncodeToString([]byte(claims)) + ".canary"
+	}
+	file := &SASL{Tokens: Token{}, HasTokenFile: true}
+
+	for name, c := range map[string]struct {
+		login  *login
+		isSoon bool
+	}{
+		"expired":          {&login{SASL: file, token: jwt(`{"exp": 1}`)}, true},
+		"valid":            {&login{SASL: file, token: jwt(`{"exp": 99999999999}`)}, false},
+		"without an end":   {&login{SASL: file, token: jwt(`{}`)}, false},
+		"opaque":           {&login{SASL: file, token: "canary"}, false},
+		"expired, no file": {&login{SASL: &SASL{Tokens: Token{}}, token: jwt(`{"exp": 1}`)}, false},
+		"password":         {&login{SASL: &SASL{Password: "canary"}}, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			client := New(Options{SASL: c.login.SASL})
+			err := client.finalRejection(&conn{login: c.login}, c.login.rejected("no"))
+
+			left := client.rejected.kept.left()
+			if !errors.Is(client.rejected.recent(), err) || c.isSoon && left > 2*time.Second || !c.isSoon && left != 30*time.Second {
+				t.Errorf("%s: %v is kept for %s", name, err, left)
+			}
+		})
 	}
 }

@@ -38,7 +38,7 @@ var (
 	// provider: TLS, SASL, credentials or the cluster's id.
 	ErrSettings = errors.New("settings do not fit the cluster")
 	// ErrAuthentication: the credentials were rejected. The client then does not authenticate again for half
-	// a minute, because repeated attempts can lock the account.
+	// a minute, because repeated attempts can lock the account. For an exception, see keepExpiredToken.
 	ErrAuthentication = errors.New("authentication failed")
 )
 

@@ -35,6 +35,8 @@ type SASL struct {
 	Username, Password string
 	// Tokens returns the tokens of OAUTHBEARER.
 	Tokens TokenSource
+	// HasTokenFile says that Tokens reads a file, which another program renews.
+	HasTokenFile bool
 	// TokenSetting and TokenFix are those of a [Fault] if a broker rejects a token.
 	TokenSetting, TokenFix string
 	// Name is the mechanism in the provider's configuration, for messages. Default: Mechanism.
