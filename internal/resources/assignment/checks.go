@@ -125,7 +125,8 @@ func (p *operation) findProblems(c comparison) {
 	}
 	for _, partition := range c.fewerReplicas(c.minInSync) {
 		p.reject(checkMinInSync, partition, "Fewer replicas than min.insync.replicas",
-			fmt.Sprintf("Partition %d gets %s, but min.insync.replicas is %d. Before Kafka 3.7, producers with acks=all then fail. Since Kafka 3.7, they fail only while a new replica is copied. Lower min.insync.replicas first.",
+			fmt.Sprintf("Partition %d gets %s, but min.insync.replicas is %d. Before Kafka 3.7, producers with acks=all then fail. Since Kafka 3.7, they fail only while a new replica is copied. Lower min.insync.replicas first. "+
+				"If your change removes that config, apply the removal first, without the change of replicas.",
 				partition, display.Count(len(c.wanted[partition]), "replica"), c.minInSync))
 	}
 	p.checkDisks(c)
