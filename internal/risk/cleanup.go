@@ -52,10 +52,15 @@ type State struct {
 	NotRead Reason
 }
 
-// WrittenByBrokers reports whether a topic is one of Kafka's internal ones, to which no client writes.
-func WrittenByBrokers(topic string) bool {
-	return slices.Contains([]string{"__consumer_offsets", "__transaction_state", "__share_group_state"}, topic)
+// internalTopics has the data that Kafka keeps in each of its internal topics.
+var internalTopics = map[string]string{
+	"__consumer_offsets":  "the committed offsets of groups",
+	"__transaction_state": "the state of transactional IDs and their open transactions",
+	"__share_group_state": "the progress of share groups",
 }
+
+// WrittenByBrokers reports whether a topic is one of Kafka's internal ones, to which no client writes.
+func WrittenByBrokers(topic string) bool { return internalTopics[topic] != "" }
 
 // StateByName returns the state that the name of a topic proves.
 func StateByName(topic string) State {

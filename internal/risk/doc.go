@@ -18,7 +18,7 @@
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go at each of its brokers
 //	writes.go        facts about the latest records of a topic
 //	replacement.go   what other resources have declared for a topic that is replaced
-//	keyorder.go      key_order
+//	keyorder.go      key_order, and the outage if the keys are those of an internal topic
 //	outage.go        findings about configs that stop clients or brokers
 //	limits.go        rules: values that are too low
 //	recordlimits.go  rules: limits on size and timestamps that the records exceed

@@ -31,6 +31,18 @@ func NewPartitions(topic string, added, total int, policy string, records Record
 	}
 }
 
+// InternalGrowth judges partitions that are added to one of Kafka's internal topics. It needs no records: a broker reads
+// the number of partitions only at its start, so records that are written after the apply get lost in the same way.
+func InternalGrowth(topic string, added, total int) []Finding {
+	if !WrittenByBrokers(topic) || added == 0 {
+		return nil
+	}
+	return []Finding{Harm(Outage, topic, fmt.Sprintf("Kafka will not find its data in topic %q", topic), fmt.Sprintf(
+		"Apply adds %s to this internal topic. Brokers compute the place of each entry from the number of partitions, so after "+
+			"their next restart, they no longer find %s. You cannot remove partitions later. Keep %s.",
+		display.Count(added, "partition"), internalTopics[topic], display.Count(total-added, "partition")))}
+}
+
 // UnknownPartitions judges a topic whose number of partitions is not known until the apply.
 func UnknownPartitions(topic string, records Records) []Finding {
 	if !records.NotRead.IsSet() && records.Count() == 0 {

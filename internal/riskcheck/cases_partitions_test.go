@@ -11,6 +11,7 @@ func partitionCases() map[string]cases {
 		"the replicas in sync during a move":          moveCases(),
 		"a topic that keeps one replica":              lastReplicaCases(),
 		"the order of keys":                           keyOrderCases(),
+		"the partitions of an internal topic":         internalGrowthCases(),
 		"the Streams applications of a growing topic": streamsCases(func(topic string) Change { return Growth{Topic: topic, Added: 1, Total: 2} }),
 		"new partitions on brokers that are down":     downReplicaCases(),
 	}
@@ -107,6 +108,30 @@ func keyOrderCases() cases {
 			"offsets":    {given: orders.and(denied(readOffsets)), change: growth, want: want{unchecked("key_order:orders", reasonFor(readOffsets))}},
 			"the number": {given: orders, change: Growth{Topic: "orders"}, want: want{unchecked("key_order:orders", "not known until the apply")}},
 		},
+	}
+}
+
+func internalGrowthCases() cases {
+	const offsets = "__consumer_offsets"
+	grown := func(name string, w want, partitions ...fakePartition) scenario {
+		return scenario{given: given{topic(name, "", partitions...)}, change: Growth{Topic: name, Added: 1, Total: 2}, want: w}
+	}
+	outage := want{harm("outage:"+offsets, "committed offsets", "Keep 1 partition.")}
+	hidden := grown(offsets, outage)
+	hidden.given = hidden.given.and(denied(readOffsets))
+
+	return cases{
+		harm: scenarios{
+			"offsets":      grown(offsets, outage, records(1, day)),
+			"no record":    grown(offsets, outage),
+			"transactions": grown("__transaction_state", want{harm("outage:__transaction_state", "open transactions")}),
+			"share groups": grown("__share_group_state", want{harm("outage:__share_group_state", "share groups")}),
+		},
+		beside: scenarios{
+			"another topic":     grown("__consumer_offsets_copy", nil, records(1, day)),
+			"an unknown number": {given: given{topic(offsets, "", records(1, day))}, change: Growth{Topic: offsets}},
+		},
+		unread: scenarios{"the records": hidden},
 	}
 }
 

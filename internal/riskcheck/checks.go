@@ -37,6 +37,7 @@ var checks = []check{
 	// Replicas, LastReplica, Growth, DownReplicas
 	{"the replicas in sync during a move", on(tooFewReplicas), fails},
 	{"a topic that keeps one replica", on(lastReplica), fails},
+	{"the partitions of an internal topic", on(grownInternalTopic), fails},
 	{"the order of keys", on(keyOrder), fails},
 	{"the Streams applications of a growing topic", on(grownUnderStreams), notes},
 	{"new partitions on brokers that are down", on(newUnderMinimum), fails},

@@ -36,6 +36,10 @@ func keyOrder(ctx context.Context, f *Facts, g Growth) []risk.Finding {
 	return findings
 }
 
+func grownInternalTopic(_ context.Context, _ *Facts, g Growth) []risk.Finding {
+	return risk.InternalGrowth(g.Topic, g.Added, g.Total)
+}
+
 func grownUnderStreams(ctx context.Context, f *Facts, g Growth) []risk.Finding {
 	if g.Total == 0 {
 		return nil

@@ -53,7 +53,8 @@ func TestCheckMinInsyncReplicas(t *testing.T) {
 	topic := testbed.UniqueName(t)
 	b.cluster.CreateTopic(t, topic, 1, 3, map[string]string{"min.insync.replicas": "2"})
 	r := b.imported(topic)
-	b.rejectedUnlessSkipped(r, values{"topic": topic, "replication_factor": 1}, "min_insync_replicas", "", "min.insync.replicas is 2", "gets 1 replica,", "acks=all")
+	b.rejectedUnlessSkipped(r, values{"topic": topic, "replication_factor": 1}, "min_insync_replicas", "", "min.insync.replicas is 2", "gets 1 replica,", "acks=all",
+		"Lower min.insync.replicas first", "apply the removal first")
 	b.tf.Plan(r, values{"topic": topic, "replication_factor": 2}).Diagnostics.NoErrors(t)
 }
 
@@ -169,11 +170,31 @@ func TestCheckInternalTopic(t *testing.T) {
 	b.tf.Empty(r, explicit(topic, before))
 	b.adoptedAsItIs(topic, before)
 	b.rejectedUnlessSkipped(r, values{"topic": topic, "partitions": len(before) + 1}, "internal_topic", "", "internal Kafka topic")
+
+	b.tf.Provider["fail_on_risks"] = []string{"outage"}
+	b.growthIsAnOutage(r, topic, before)
+
 	turned := slices.Clone(before)
 	turned[0] = slices.Concat(before[0][1:], before[0][:1])
 	p := b.rejectedUnlessSkipped(r, explicit(topic, turned), "internal_topic", "assignment", "internal Kafka topic")
 	b.tf.ApplyPlan(p).NoErrors(t)
 	b.has(topic, turned)
+}
+
+// growthIsAnOutage adds a partition to an internal topic in each way. The skip does not let that pass.
+func (b bench) growthIsAnOutage(r *acctest.Resource, topic string, has lists) {
+	b.t.Helper()
+	skip := []string{"internal_topic"}
+	counted := values{"topic": topic, "partitions": len(has) + 1, "skip_checks": skip}
+	listed := explicit(topic, append(slices.Clone(has), has[0])).With("skip_checks", skip)
+	for _, config := range []values{counted, listed, counted.With("placement", acctest.Unknown)} {
+		mentions(b.t, b.tf.Plan(r, config).Diagnostics.Errors().One(b.t), "committed offsets", "Risk: outage:"+topic)
+	}
+
+	p := b.tf.Plan(b.tf.Resource("kafka_topic_assignment"), counted.With("partitions", acctest.Unknown))
+	p.Diagnostics.NoErrors(b.t)
+	mentions(b.t, b.tf.ApplyWalk().Apply(p, counted).Errors().One(b.t), "Risk: outage:"+topic)
+	b.has(topic, has)
 }
 
 // adoptedAsItIs creates resources that declare the present replicas. No check rejects that, and
