@@ -135,18 +135,22 @@ func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
 }
 
 // FirstOffsetsAt returns the first offsets of the replicas on one broker, which may be a follower. It leaves out the
-// partitions that it cannot read.
-func (c *Client) FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) map[int32]int64 {
+// partitions that it cannot read, and returns the first of their errors.
+func (c *Client) FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error) {
 	var call leaderCall
 	call.err = c.listOffsets(ctx, broker, convert(partitions, func(p int32) lookup { return lookup{topic, p, replicaStart} }), &call.response)
 
+	var failed error
 	first := make(map[int32]int64, len(partitions))
 	for _, p := range partitions {
-		if block, err := blockOf(&call, topic, p); err == nil {
-			first[p] = block.Offset
+		block, err := blockOf(&call, topic, p)
+		if err != nil {
+			failed = cmp.Or(failed, err)
+			continue
 		}
+		first[p] = block.Offset
 	}
-	return first
+	return first, failed
 }
 
 // readOffsets repeats the requests for topics whose leaders have just changed.

@@ -230,8 +230,12 @@ func (l Loss) recordFindings(records Records) []Finding {
 		return findings
 	}
 
+	reason := records.GroupsNotRead
+	if len(l.Partitions()) > 0 { // the plan of a move shows no config
+		reason = reason.With(l.Causes() + l.wayOut.line())
+	}
 	question := fmt.Sprintf("whether all consumer groups have read the records that topic %q loses", l.Topic)
-	return append(findings, NotChecked(UnreadDataLoss, l.Topic, question, records.GroupsNotRead))
+	return append(findings, NotChecked(UnreadDataLoss, l.Topic, question, reason))
 }
 
 // whyUnknown returns Loss.whyUnknown.

@@ -291,3 +291,13 @@ func TestCausesShareALineOnlyIfItShowsTheirConfigs(t *testing.T) {
 		t.Errorf("The causes do not share a line: %s", got)
 	}
 }
+
+// The plan of a config shows the values itself, unlike that of a move.
+func TestUnreadGroupsDoNotRepeatAChangeOfConfigs(t *testing.T) {
+	records := Records{Partitions: []Partition{{End: 1}}, GroupsNotRead: Reason{Text: "no permission."}}
+
+	got := lossOf(nil, Values{retentionMs: day}).Findings(records)
+	if len(got) != 1 || !strings.HasSuffix(got[0].Detail, "loses: no permission.") {
+		t.Errorf("got %+v", got)
+	}
+}

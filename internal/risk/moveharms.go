@@ -168,9 +168,13 @@ func MoveOutages(ofTopics []Finding) []Finding {
 }
 
 // FollowerMayDelete returns the note for a loss that the configs of a resource prevent if they arrive in time.
-func (l Loss) FollowerMayDelete() Finding {
+// notRead says why it is unknown whether the follower lacks records.
+func (l Loss) FollowerMayDelete(notRead Reason) Finding {
 	note := Note("Follower may delete records before it leads", fmt.Sprintf("For topic %q, %s The planned configs protect only the records "+
-		"that this broker still has at the apply. Apply the configs first, and then move its replica away and back.", l.Topic, l.Causes()))
+		"that this broker still has at the apply. Before you let it lead, follow %s.", l.Topic, l.Causes(), movesGuide))
+	if notRead.IsSet() {
+		note.Detail += "\n\nThe provider did not check whether the follower has deleted records already: " + notRead.Text
+	}
 	note.Object = l.Topic
 	return note
 }

@@ -8,10 +8,13 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
+// movesGuide has the steps for a follower that has deleted records.
+const movesGuide = `"Moves between brokers that differ" in the guide "Stop harmful changes"`
+
 // wayOut has the remedy for harmful moves. Its zero value has none.
 //
-// It does not advise a higher value on the broker. The plan would then no longer see that the followers there, of any
-// topic, have deleted records.
+// It advises a higher value only for a broker without replicas. Otherwise the plan would no longer see that the
+// followers there, of any topic, have deleted records.
 type wayOut struct {
 	// keys are the broker configs that differ.
 	keys      []string
@@ -50,7 +53,13 @@ func (w *wayOut) line() string {
 	cause := "\nThe cause is " + display.AllNames(w.keys) + " at that broker"
 	if w.mayHaveDeleted {
 		return fmt.Sprintf("%s, which may have deleted these records already. Another value does not restore them, so %s. "+
-			`Or see "Moves between brokers that differ" in the guide "Stop harmful changes".`, cause, avoid)
+			"Or see %s.", cause, avoid, movesGuide)
 	}
-	return fmt.Sprintf("%s. Give the topic the present value in an earlier apply, or %s.", cause, avoid)
+
+	text := fmt.Sprintf("%s. Give the topic the present value in an earlier apply, or %s.", cause, avoid)
+	if w.hasCopy {
+		text += " If the broker has no replicas of any topic yet, you can instead give the broker that value first, in an apply of its own. " +
+			"If it has replicas, read " + movesGuide + " before you change a value."
+	}
+	return text
 }

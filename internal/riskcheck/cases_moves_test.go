@@ -10,10 +10,12 @@ import (
 )
 
 const (
-	oneDay     = "log.retention.ms=86400000"
-	oneWeek    = "log.retention.ms=604800000"
-	oneMonth   = "log.retention.ms=2592000000"
-	smallLimit = "message.max.bytes=100000"
+	oneDay      = "log.retention.ms=86400000"
+	oneWeek     = "log.retention.ms=604800000"
+	oneMonth    = "log.retention.ms=2592000000"
+	guide       = "Moves between brokers that differ"
+	emptyBroker = "no replicas of any topic"
+	smallLimit  = "message.max.bytes=100000"
 )
 
 func movedCases() map[string]cases {
@@ -47,7 +49,7 @@ func ordersOn23(configs string, more ...fakePartition) fact {
 func movedLossCases() cases {
 	short := given{ordersOn23(""), brokerHas(1, oneDay)}
 	loss := want{harm("data_loss:orders", "retention.ms: 7 days -> 1 day (partition 0 gets the values of broker 1)", "20 records",
-		"The cause is log.retention.ms", "choose another broker")}
+		"The cause is log.retention.ms", "choose another broker", emptyBroker, "give the broker that value first", guide)}
 	noRecords := []request{readOffsets, readOffsetsByTime, readGroups, readSizes, readLogs}
 	empty := fakePartition{}.on(2, 3)
 
@@ -57,7 +59,7 @@ func movedLossCases() cases {
 			"a new follower": {given: short, change: away(2, 3, 1), want: loss},
 			"another order": {
 				given: given{topic("orders", "", records(20, 3*day).on(2, 1)), brokerHas(1, oneDay)}, change: move([]int32{2, 1}, 1, 2),
-				want: want{harm("data_loss:orders", "broker 1", "may have deleted these records already").without("earlier apply")},
+				want: want{harm("data_loss:orders", "broker 1", "may have deleted these records already").without("earlier apply", emptyBroker)},
 			},
 			"the leader keeps more than the others": {
 				given: given{topic("orders", "", records(20, 10*day).on(2, 3)), brokerHas(2, oneMonth)}, change: away(3, 2),
@@ -110,6 +112,10 @@ func movedLossCases() cases {
 			"the offsets": {
 				given: short.and(denied(readOffsets)), change: away(1, 2), want: want{unchecked("unread_data_loss:orders", reasonFor(readOffsets), "broker 1")},
 			},
+			"the groups": {
+				given:  given{topic("orders", "", records(20, time.Minute).on(2, 3)), brokerHas(1, "log.retention.ms=3600000"), denied(readGroups)},
+				change: away(2, 1), want: want{unchecked("unread_data_loss:orders", reasonFor(readGroups), "retention.ms: 7 days -> 1 hour", "broker 1")},
+			},
 			"the topic": {given: short.and(denied(readTopicConfigs)), change: move([]int32{2, 1}, 1, 2), want: want{passesWithout(readTopicConfigs)}},
 			"the topic, which the check of a copy reports": {given: short.and(denied(readTopicConfigs)), change: away(1, 2)},
 			"the target": {given: short.and(down(1)), change: away(1, 2), want: want{note("Plan passes without", `topic "orders"`)}, unsent: noRecords},
@@ -158,7 +164,10 @@ func movedLossTogetherCases() cases {
 		return scenario{given: short.and(topic("orders", "", p)), earlier: []Change{pin}, change: move([]int32{2, 1}, 1, 2).by(pin.Request), want: w}
 	}
 	all.beside["the follower has no such records"] = reordered(records(20, time.Hour).on(2, 1), nil)
-	all.beside["the follower still has the records"] = reordered(follower, want{note("Follower may delete records")})
+	all.beside["the follower still has the records"] = reordered(follower, want{note("Follower may delete records", guide).without("did not check")})
+	silent := reordered(follower, want{note("Follower may delete records", "did not check", "first offset at broker 1", reasonFor(readFollowers))})
+	silent.given = silent.given.and(denied(readFollowers))
+	all.unread["the first offset of the follower"] = silent
 	follower.deletedAt = map[int32]int64{1: 20}
 	all.harm["the follower has deleted the records"] = reordered(follower, want{harm("data_loss:orders", "deleted these records already")})
 
@@ -179,9 +188,10 @@ func movedLimitCases() cases {
 
 	all := cases{
 		harm: scenarios{
-			"large records":   {given: small, change: away(1, 2), want: rejects},
-			"full batches":    {given: equal.and(brokerHas(1, "message.max.bytes=1000")), change: away(1, 2), want: want{harm("outage:orders", "16 KiB", "broker 1")}},
-			"too few in sync": {given: strict, change: lagging(1, 2, 3), want: want{harm("outage:orders", "min.insync.replicas: 1 -> 3", "(2 in sync)")}},
+			"large records":           {given: small, change: away(1, 2), want: rejects},
+			"a broker with a replica": {given: small, change: move([]int32{2, 1}, 1, 2), want: want{harm("outage:orders", "Give the topic").without(emptyBroker)}},
+			"full batches":            {given: equal.and(brokerHas(1, "message.max.bytes=1000")), change: away(1, 2), want: want{harm("outage:orders", "16 KiB", "broker 1")}},
+			"too few in sync":         {given: strict, change: lagging(1, 2, 3), want: want{harm("outage:orders", "min.insync.replicas: 1 -> 3", "(2 in sync)")}},
 			"future timestamps": {
 				given: given{topic("orders", "", records(1, -day).on(2, 3)), brokerHas(1, "log.message.timestamp.after.max.ms=3600000")}, change: away(1, 2),
 				want: want{harm("outage:orders", "INVALID_TIMESTAMP")},

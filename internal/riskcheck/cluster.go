@@ -26,7 +26,7 @@ type cluster interface {
 	TopicNames(ctx context.Context) ([]string, error)
 	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
 	DescribeAllReplicas(ctx context.Context, brokers []int32) []kafkaapi.BrokerLogDirs
-	FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) map[int32]int64
+	FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error)
 	NewOffsetReader() offsetReader
 	NewWriteReader(window time.Duration) topicReader[kafkaapi.TopicWrites]
 	NewLogReader() topicReader[kafkaapi.TopicLogs]

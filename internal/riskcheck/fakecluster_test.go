@@ -58,6 +58,7 @@ const (
 	readACLs          request = "ACLs"
 	readBrokers       request = "brokers"
 	readBrokerConfigs request = "broker configs"
+	readFollowers     request = "followers"
 	readGroups        request = "groups"
 	readLocalOffsets  request = "local offsets"
 	readLogs          request = "logs"

@@ -149,12 +149,16 @@ func (c *fakeCluster) Producers(_ context.Context, _ int32, topic string, partit
 	return producers, nil
 }
 
-func (c *fakeCluster) FirstOffsetsAt(_ context.Context, broker int32, topic string, partitions []int32) map[int32]int64 {
+func (c *fakeCluster) FirstOffsetsAt(_ context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error) {
+	if err := c.send(readFollowers); err != nil {
+		return nil, err
+	}
+
 	first := map[int32]int64{}
 	for _, id := range partitions {
 		first[id] = c.topics[topic].partitions[id].deletedAt[broker]
 	}
-	return first
+	return first, nil
 }
 
 type fakeOffsets struct{ *fakeCluster }

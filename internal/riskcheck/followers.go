@@ -3,7 +3,10 @@
 package riskcheck
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -16,14 +19,20 @@ func lossOfFollowers(ctx context.Context, f *Facts, topic risk.Moved) []risk.Fin
 	loss := topic.Loss()
 
 	findings := slices.DeleteFunc(judgeLoss(ctx, f, loss), func(found risk.Finding) bool { return found.IsNote() || found.IsNotChecked() })
-	if len(findings) == 0 || f.LacksRecords(ctx, topic, loss.Partitions()) {
+	if len(findings) == 0 {
+		return nil
+	}
+
+	lacks, reason := f.LacksRecords(ctx, topic, loss.Partitions())
+	if lacks {
 		return findings
 	}
-	return []risk.Finding{loss.FollowerMayDelete()}
+	return []risk.Finding{loss.FollowerMayDelete(reason)}
 }
 
 // LacksRecords reports whether the target of a move is known to begin one of the partitions later than its leader.
-func (f *Facts) LacksRecords(ctx context.Context, topic risk.Moved, partitions []int32) bool {
+// If not, reason says why an offset is missing.
+func (f *Facts) LacksRecords(ctx context.Context, topic risk.Moved, partitions []int32) (lacks bool, reason risk.Reason) {
 	ofTargets := map[int32][]int32{}
 	for _, move := range topic.Moves {
 		if slices.Contains(partitions, move.Partition) {
@@ -31,13 +40,18 @@ func (f *Facts) LacksRecords(ctx context.Context, topic risk.Moved, partitions [
 		}
 	}
 
-	for broker, ids := range ofTargets {
+	for _, broker := range slices.Sorted(maps.Keys(ofTargets)) {
 		// The leaders come second. Records that all replicas delete in between then do not look lost.
-		first := f.kafka.FirstOffsetsAt(ctx, broker, topic.Topic, ids)
-		leaders := f.Records(ctx, topic.Topic, ids...)
+		first, err := f.kafka.FirstOffsetsAt(ctx, broker, topic.Topic, ofTargets[broker])
+		leaders := f.Records(ctx, topic.Topic, ofTargets[broker]...)
 		if !leaders.NotRead.IsSet() && slices.ContainsFunc(leaders.Partitions, func(p risk.Partition) bool { return first[p.ID] > p.Start }) {
-			return true
+			return true, risk.Reason{}
 		}
+
+		if err != nil {
+			err = fmt.Errorf("the first offset at broker %d could not be read: %w", broker, err)
+		}
+		reason = cmp.Or(reason, notRead(err), leaders.NotRead)
 	}
-	return false
+	return false, reason
 }
