@@ -85,6 +85,14 @@ func TestRejectedConfigIsAnErrorOfThePlan(t *testing.T) {
 	}
 }
 
+func TestPastedPropertiesGetAHintForEachTime(t *testing.T) {
+	h := newHarness(t)
+	pasted := configs{"log.retention.hours": "168", "log.roll.hours": "168", "replica.high.watermark.checkpoint.interval.ms": "5000"}
+	for _, entity := range []acctest.Entity{acctest.Broker(1), acctest.ClusterDefault} {
+		h.Plan(h.Resource(typeName), declare(entity, pasted)).Diagnostics.One(t).Expect(t, `"log.retention.ms"`, `"log.roll.ms"`)
+	}
+}
+
 // A rejected create leaves no state behind.
 func TestRejectedConfigIsTheSameErrorAtApply(t *testing.T) {
 	for name, c := range rejected {

@@ -51,13 +51,31 @@ func (s step) isTooLarge() bool { return s.to < s.from/2 || s.to > 2*s.from }
 func (s step) allowed() string { return fmt.Sprintf("%d to %d", max(1, s.from/2), 2*s.from) }
 
 // Hint names the thread counts that the broker would accept instead of a rejected one, or the config in milliseconds
-// for a time in another unit.
+// for each time in another unit.
 func (r rules) Hint(ctx context.Context, entity kafkaapi.Entity, key, message string) string {
-	if _, millis := configset.TimeUnit(key); millis == 0 && !isThreadCount(key) {
+	if _, millis := configset.TimeUnit(key); millis == 0 && !isThreadCount(key) && !staticList.MatchString(message) {
 		return ""
 	}
 	brokers, _ := r.describe(ctx, entity) // without them, only the message can give a hint
 	return brokers.hint(entity, key, message)
+}
+
+// staticList matches the names in the message about several configs that are not dynamic. Kafka 3 writes Set(a, b).
+var staticList = regexp.MustCompile(`Cannot update these configs dynamically: \w*[\[(](.+, .+?)[\])]`)
+
+// timeHints names the config in milliseconds for each of the keys that has one.
+func (d described) timeHints(keys []string) string {
+	known := slices.Collect(maps.Keys(d.types()))
+
+	var hints strings.Builder
+	for _, key := range keys {
+		hint := diagnostics.UseMilliseconds(key, known)
+		if hint != "" && len(keys) > 1 {
+			hint = "For " + key + ": " + hint
+		}
+		hints.WriteString(hint)
+	}
+	return hints.String()
 }
 
 // currentCount matches the count that a broker uses in its message about too large a step.
@@ -65,11 +83,15 @@ var currentCount = regexp.MustCompile(`(?:half|double) the current value \(?(\d+
 
 // hint is Hint for the message of one of these brokers. They can differ, so the count in the message has priority.
 func (d described) hint(entity kafkaapi.Entity, key, message string) string {
+	if found := staticList.FindStringSubmatch(message); found != nil {
+		return d.timeHints(strings.Split(found[1], ", "))
+	}
+
 	var counts []string
 	if found := currentCount.FindStringSubmatch(message); found != nil {
 		counts = append(counts, found[1])
 	} else if !isThreadCount(key) {
-		return diagnostics.UseMilliseconds(key, slices.Collect(maps.Keys(d.types())))
+		return d.timeHints([]string{key})
 	}
 
 	for _, broker := range d {

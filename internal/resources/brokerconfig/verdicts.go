@@ -49,6 +49,11 @@ func (v verdict) blamesConfig() bool {
 	return rejected != nil && (rejected.Key != "" || blamesOtherConfigs(rejected, v.broker))
 }
 
+// blamesOwnValue reports whether the rejection names a config that is set on the broker itself.
+func (v verdict) blamesOwnValue() bool {
+	return slices.ContainsFunc(v.broker.Configs, func(c kafkaapi.Config) bool { return v.broker.Entity.Own(c) && v.names(c.Name) })
+}
+
 // mayChange reports whether the plan changes the broker's own value of a config that the rejection names.
 func (v verdict) mayChange() bool {
 	return slices.ContainsFunc(v.edits, func(edit runstate.BrokerEdit) bool {
@@ -160,6 +165,10 @@ func (all verdicts) judgeWrite(planned configs.Planned, changed []int32) (at *in
 
 const ignoresAll = "A broker that rejects one config of the cluster default ignores all of them. "
 
+// destroyBrokerFirst does not advise depends_on, because other changes need it in the opposite direction.
+const destroyBrokerFirst = "If you destroy the configs of a broker too, destroy the broker's resource first: " +
+	"remove only that resource from the configuration, and apply."
+
 // rejectedByAll returns the error for a change that no broker accepts. depends_on does not get such a plan to pass.
 func (all verdicts) rejectedByAll(planned configs.Planned, changed []int32) error {
 	rejecting := all.where(verdict.rejects)
@@ -168,6 +177,9 @@ func (all verdicts) rejectedByAll(planned configs.Planned, changed []int32) erro
 	isOther := func(v verdict) bool { return v.reason(planned) != err.Reason }
 	if len(changed) > 0 || slices.ContainsFunc(all, isOther) {
 		err.Reason = rejecting.reasons(planned)
+	}
+	if planned.Destroys && slices.ContainsFunc(rejecting, verdict.blamesOwnValue) {
+		err.Advice = destroyBrokerFirst
 	}
 	return err
 }
@@ -181,7 +193,7 @@ func (all verdicts) rejectedBySome(planned configs.Planned, changed []int32) err
 
 	how := "in an apply of its own, or list that resource in the depends_on of the cluster default."
 	if planned.Destroys { // Terraform destroys a resource before it changes those that it depends on
-		how = "in an apply of its own, which keeps the cluster default."
+		how = "in an apply of its own, which keeps the cluster default. " + destroyBrokerFirst
 	}
 	return &configs.RejectionError{
 		Rejected: rejectionOf(all[0].err),
@@ -250,7 +262,7 @@ func (v verdict) warnIgnoring(planned configs.Planned) diag.Diagnostic {
 func (v verdict) warnUndecided(planned configs.Planned) diag.Diagnostic {
 	remedy := "To change the broker first, its resource must be in the depends_on of the cluster default."
 	if planned.Destroys {
-		remedy = "To be sure, change the broker first, in an apply of its own."
+		remedy = "To be sure, change the broker first, in an apply of its own. " + destroyBrokerFirst
 	}
 	return diag.NewWarningDiagnostic(fmt.Sprintf("Broker %d does not accept the planned cluster default yet", v.id),
 		verdicts{v}.reasons(planned)+"This plan also changes the broker's own configs. The apply asks the broker again, "+

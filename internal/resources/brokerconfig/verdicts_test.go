@@ -163,3 +163,42 @@ func TestBrokersThatAreDownAreFoundWithoutAList(t *testing.T) {
 		t.Errorf("The brokers %v count as down", down)
 	}
 }
+
+func TestRejectedDestroySaysToDestroyTheBrokerFirst(t *testing.T) {
+	own := tooMany(4)
+	own.broker = situation{stored: keyIO + "=4"}.broker()
+
+	for name, c := range map[string]struct {
+		all     verdicts
+		advises bool
+	}{
+		"one rejects":           {numbered(verdict{}, own), true},
+		"the plan changes it":   {numbered(verdict{}, tooMany(4, runstate.BrokerEdit{Keys: []string{keyIO}})), true},
+		"all reject":            {numbered(own, own), true},
+		"none has an own value": {numbered(tooMany(4), tooMany(4)), false},
+	} {
+		planned, _ := situation{reset: keyIO, ofDefault: true}.plan()
+		for _, planned.Destroys = range []bool{true, false} {
+			warnings, err := c.all.judgePlan(planned)
+			got := outcomeOf(nil, err) + fmt.Sprint(warnings)
+
+			advises := strings.Contains(got, "destroy the broker's resource first")
+			if advises != (c.advises && planned.Destroys) || planned.Destroys && strings.Contains(got, "depends_on") {
+				t.Errorf("%s, destroys %t: %s", name, planned.Destroys, got)
+			}
+		}
+	}
+}
+
+func TestEachRejectedTimeGetsItsHint(t *testing.T) {
+	const want = `For log.roll.hours: Did you mean "log.roll.ms"? Convert the value to milliseconds: 1 hour is 3600000. ` +
+		`For log.retention.minutes: Did you mean "log.retention.ms"? Convert the value to milliseconds: 1 minute is 60000. `
+	brokers := described{situation{static: "log.roll.ms=1 log.retention.ms=1"}.broker()}
+
+	for _, notation := range []string{"[%s]", "Set(%s)", "HashSet(%s)"} {
+		list := fmt.Sprintf(notation, "log.dirs, log.roll.hours, offsets.retention.minutes, log.retention.minutes")
+		if got := brokers.hint(kafkaapi.ClusterDefault(), "log.dirs", "Cannot update these configs dynamically: "+list); got != want {
+			t.Errorf("%s: %q", list, got)
+		}
+	}
+}
