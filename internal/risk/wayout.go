@@ -55,11 +55,10 @@ func (w *wayOut) line() string {
 		return fmt.Sprintf("%s, which may have deleted these records already. Another value does not restore them, so %s. "+
 			"Or see %s.", cause, avoid, movesGuide)
 	}
-
-	text := fmt.Sprintf("%s. Give the topic the present value in an earlier apply, or %s.", cause, avoid)
 	if w.hasCopy {
-		text += " If the broker has no replicas of any topic yet, you can instead give the broker that value first, in an apply of its own. " +
-			"If it has replicas, read " + movesGuide + " before you change a value."
+		return fmt.Sprintf("%s. Give the topic the present value in an earlier apply, but only if the broker has no replica of this topic. "+
+			"If it has no replicas of any topic yet, you can instead give the broker that value first, in an apply of its own. "+
+			"Or %s. See %s.", cause, avoid, movesGuide)
 	}
-	return text
+	return fmt.Sprintf("%s. Give the topic the present value in an earlier apply, or %s.", cause, avoid)
 }

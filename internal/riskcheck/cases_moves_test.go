@@ -49,7 +49,8 @@ func ordersOn23(configs string, more ...fakePartition) fact {
 func movedLossCases() cases {
 	short := given{ordersOn23(""), brokerHas(1, oneDay)}
 	loss := want{harm("data_loss:orders", "retention.ms: 7 days -> 1 day (partition 0 gets the values of broker 1)", "20 records",
-		"The cause is log.retention.ms", "choose another broker", emptyBroker, "give the broker that value first", guide)}
+		"The cause is log.retention.ms", "choose another broker", "only if the broker has no replica of this topic",
+		emptyBroker, "give the broker that value first", guide)}
 	noRecords := []request{readOffsets, readOffsetsByTime, readGroups, readSizes, readLogs}
 	empty := fakePartition{}.on(2, 3)
 
