@@ -71,7 +71,8 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Optional:   true,
 				Validators: []validator.String{stringvalidator.OneOf(planValidations...)},
 				MarkdownDescription: "Result of the plan when brokers reject a planned change: an error (`error`) or a warning (`warn`). With " +
-					"`off`, the brokers do not validate the plan, and the provider does not check names and types of configs. All other checks " +
+					"`warn`, the apply still stops if a broker rejects the cluster default. With " +
+					"`off`, the brokers validate neither the plan nor that write, and the provider does not check names and types of configs. All other checks " +
 					"still run. Default: `error`. Environment variable: `KAFKA_PLAN_VALIDATION`.",
 			},
 			attrUnmanagedKeys: schema.SetAttribute{
