@@ -104,8 +104,8 @@ func compareAuthorizers(t *testing.T, unprotected risk.Unprotected, cluster *tes
 		writeAll(t, acls, kafka.CreateACL)
 
 		facts, reason, _ := riskcheck.NewFacts(kafka, riskcheck.Settings{}).ACLs(t.Context())
-		if reason != "" {
-			t.Fatal(reason)
+		if reason.IsSet() {
+			t.Fatal(reason.Text)
 		}
 		facts.Unprotected = unprotected
 
