@@ -167,7 +167,7 @@ const ignoresAll = "A broker that rejects one config of the cluster default igno
 
 // destroyBrokerFirst does not advise depends_on, because other changes need it in the opposite direction.
 const destroyBrokerFirst = "If you destroy the configs of a broker too, destroy the broker's resource first: " +
-	"remove only that resource from the configuration, and apply."
+	"remove each such resource and the references to it, keep the cluster default, and apply."
 
 // rejectedByAll returns the error for a change that no broker accepts. depends_on does not get such a plan to pass.
 func (all verdicts) rejectedByAll(planned configs.Planned, changed []int32) error {
