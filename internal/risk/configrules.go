@@ -123,12 +123,12 @@ func LayerKey(brokerKey string) (string, bool) {
 	return brokerKey, !isOfTopics
 }
 
-// Effect is the result of a rule about configs.
+// Effect is the result of a rule about configs. isSame must compare each field that the rule itself sets.
 type Effect struct {
 	// Risk and Difference come from the table. Difference has the changed configs with their values.
 	Risk       Name
 	Difference string
-	// configs has them for the rules, and hasUnknown says that one of their values is Unknown.
+	// configs has the same changes as data, and hasUnknown says that one of their values is Unknown.
 	configs    []changedConfig
 	hasUnknown bool
 

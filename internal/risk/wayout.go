@@ -57,7 +57,7 @@ func (w *wayOut) line() string {
 	}
 	if w.hasCopy {
 		return fmt.Sprintf("%s. Give the topic the present value in an earlier apply, but only if the broker has no replica of this topic. "+
-			"If it has no replicas of any topic yet, you can instead give the broker that value first, in an apply of its own. "+
+			"If the broker has no replicas of any topic yet, you can instead give the broker that value first, in an apply of its own. "+
 			"Or %s. See %s.", cause, avoid, movesGuide)
 	}
 	return fmt.Sprintf("%s. Give the topic the present value in an earlier apply, or %s.", cause, avoid)
