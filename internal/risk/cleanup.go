@@ -52,10 +52,16 @@ type State struct {
 	NotRead Reason
 }
 
+const (
+	transactionsTopic = "__transaction_state"
+	// tieredMetadataTopic is not in internalTopics, because brokers write it as clients.
+	tieredMetadataTopic = "__remote_log_metadata"
+)
+
 // internalTopics has the data that Kafka keeps in each of its internal topics.
 var internalTopics = map[string]string{
 	"__consumer_offsets":  "the committed offsets of groups",
-	"__transaction_state": "the state of transactional IDs and their open transactions",
+	transactionsTopic:     "the state of transactional IDs and their open transactions",
 	"__share_group_state": "the progress of share groups",
 }
 
@@ -67,7 +73,7 @@ func StateByName(topic string) State {
 	switch {
 	case WrittenByBrokers(topic):
 		return State{Of: "Kafka's groups or transactions"}
-	case topic == "__remote_log_metadata": // brokers write it as clients
+	case topic == tieredMetadataTopic:
 		return State{Of: "Kafka's tiered storage"}
 	case topic == "_schemas":
 		return State{Of: "a schema registry"}

@@ -31,16 +31,31 @@ func NewPartitions(topic string, added, total int, policy string, records Record
 	}
 }
 
-// InternalGrowth judges partitions that are added to one of Kafka's internal topics. It needs no records: a broker reads
-// the number of partitions only at its start, so records that are written after the apply get lost in the same way.
+// InternalGrowth judges partitions that are added to a topic in which Kafka keeps its own data. It needs no records,
+// because those that are written after the apply get lost in the same way.
 func InternalGrowth(topic string, added, total int) []Finding {
-	if !WrittenByBrokers(topic) || added == 0 {
+	more, present := display.Count(added, "partition"), display.Count(total-added, "partition")
+
+	switch {
+	case added == 0:
+		return nil
+	case topic == tieredMetadataTopic:
+		return []Finding{Harm(Outage, topic, fmt.Sprintf("More partitions of topic %q can stop brokers", topic), fmt.Sprintf(
+			"Apply adds %s, so the topic has %d. Brokers can shut down at their next start unless that number equals "+
+				"remote.log.metadata.topic.num.partitions, which the provider has not read. You cannot remove partitions later. Keep %s.",
+			more, total, present))}
+	case !WrittenByBrokers(topic):
 		return nil
 	}
+
+	when := "after their next restart"
+	if topic == transactionsTopic { // a broker compares the number whenever it begins to lead a partition
+		when = "after the next change of leaders, even without a restart"
+	}
 	return []Finding{Harm(Outage, topic, fmt.Sprintf("Kafka will not find its data in topic %q", topic), fmt.Sprintf(
-		"Apply adds %s to this internal topic. Brokers compute the place of each entry from the number of partitions, so after "+
-			"their next restart, they no longer find %s. You cannot remove partitions later. Keep %s.",
-		display.Count(added, "partition"), internalTopics[topic], display.Count(total-added, "partition")))}
+		"Apply adds %s to this internal topic. Brokers compute the place of each entry from the number of partitions, so "+
+			"%s, they no longer find %s. You cannot remove partitions later. Keep %s.",
+		more, when, internalTopics[topic], present))}
 }
 
 // UnknownPartitions judges a topic whose number of partitions is not known until the apply.

@@ -112,11 +112,11 @@ func keyOrderCases() cases {
 }
 
 func internalGrowthCases() cases {
-	const offsets = "__consumer_offsets"
+	const offsets, tiered = "__consumer_offsets", "__remote_log_metadata"
 	grown := func(name string, w want, partitions ...fakePartition) scenario {
 		return scenario{given: given{topic(name, "", partitions...)}, change: Growth{Topic: name, Added: 1, Total: 2}, want: w}
 	}
-	outage := want{harm("outage:"+offsets, "committed offsets", "Keep 1 partition.")}
+	outage := want{harm("outage:"+offsets, "committed offsets", "next restart", "Keep 1 partition.")}
 	hidden := grown(offsets, outage)
 	hidden.given = hidden.given.and(denied(readOffsets))
 
@@ -124,12 +124,17 @@ func internalGrowthCases() cases {
 		harm: scenarios{
 			"offsets":      grown(offsets, outage, records(1, day)),
 			"no record":    grown(offsets, outage),
-			"transactions": grown("__transaction_state", want{harm("outage:__transaction_state", "open transactions")}),
+			"transactions": grown("__transaction_state", want{harm("outage:__transaction_state", "open transactions", "change of leaders")}),
 			"share groups": grown("__share_group_state", want{harm("outage:__share_group_state", "share groups")}),
+			"tiered storage": grown(tiered, want{
+				harm("outage:"+tiered, "shut down at their next start", "remote.log.metadata.topic.num.partitions", "Keep 1 partition"),
+			}),
 		},
 		beside: scenarios{
 			"another topic":     grown("__consumer_offsets_copy", nil, records(1, day)),
 			"an unknown number": {given: given{topic(offsets, "", records(1, day))}, change: Growth{Topic: offsets}},
+			"a similar name":    grown(tiered+"_copy", nil, records(1, day)),
+			"tiered, unknown":   {given: given{topic(tiered, "", records(1, day))}, change: Growth{Topic: tiered}},
 		},
 		unread: scenarios{"the records": hidden},
 	}
