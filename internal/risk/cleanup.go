@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 )
 
 // The summaries of the notes about a change of the way in which Kafka deletes. A shorter retention has none, because
@@ -32,6 +33,8 @@ func lessCompaction(c ConfigChange) (Effect, bool) {
 
 	effect := Effect{summary: otherCleanup, reach: reach{dropsKeys: isLimited && mayInclude(was, "compact")}}
 	switch {
+	case strings.HasPrefix(strings.TrimSpace(will), "["): // kafka-configs.sh needs brackets, and removes them itself
+		effect.Reason = "Kafka rejects brackets in a list. Separate the policies only with commas."
 	case ends && isLimited:
 		effect.Reason = "Compaction ends, and the retention deletes even the newest record of a key."
 	case ends:

@@ -116,3 +116,33 @@ func TestDefaultHasOneNoteForAllTopics(t *testing.T) {
 	}
 	expectNote(t, DefaultFindings("the cluster default", inheritance.DefaultLoss(), nil), "tombstones")
 }
+
+func TestBrokersAreClientsOfTheMetadataOfTieredStorage(t *testing.T) {
+	if WrittenByBrokers("__remote_log_metadata") {
+		t.Error("The removal of the brokers' ACL on this topic would get no message")
+	}
+}
+
+func TestPolicyInBracketsDoesNotEndCompaction(t *testing.T) {
+	for _, policy := range []string{"[compact,delete]", " [compact]", `["compact", "delete"]`} {
+		got := lossOf(Values{cleanupPolicy: "compact"}, Values{cleanupPolicy: policy}).Findings(youngRecords(20))
+		expectNote(t, got, "Kafka rejects brackets in a list")
+		if strings.Contains(got[0].Detail, "Compaction ends") {
+			t.Errorf("%s: %s", policy, got[0].Detail)
+		}
+	}
+}
+
+// The reason is the same with and without a retention, so it cannot show that the second edit adds a harm.
+func TestPolicyInBracketsStillAddsUpWithARetention(t *testing.T) {
+	loss := Inheritance{
+		Topic:   "_schemas",
+		Own:     Values{cleanupPolicy: "compact"},
+		Brokers: map[int32]Layers{1: kafkaDefaults().With(DefaultLevel, retentionMs, "-1")},
+		Others:  []Edit{{Set: Values{cleanupPolicy: "[compact],delete"}}},
+		Planned: Edit{Level: DefaultLevel, Set: Values{retentionMs: month}},
+	}.Loss()
+	loss.State = StateByName("_schemas")
+
+	expectLoss(t, loss.Findings(youngRecords(20)), DataLoss, "a schema registry")
+}
