@@ -67,7 +67,11 @@ func TestConnectErrorsSayWhatWasFound(t *testing.T) {
 			// A server that answered has other settings than the provider; else the address is
 			// wrong or the network.
 			answered := strings.Contains(tt.want, ", but ")
-			if fix := Remedy(err); errors.Is(err, ErrSettings) != answered || !answered && fix != "Correct bootstrap_servers." {
+			remedy := "Correct bootstrap_servers."
+			if name == "refused" || name == "no port" {
+				remedy = "Check that the brokers are running and can be reached from here. If the address is wrong, correct bootstrap_servers."
+			}
+			if fix := Remedy(err); errors.Is(err, ErrSettings) != answered || !answered && fix != remedy {
 				t.Errorf("the remedy is %q, a server answered: %t", fix, !answered)
 			}
 		})

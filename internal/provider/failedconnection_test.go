@@ -16,6 +16,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/proxies"
 )
 
+const refusedDetail = nowhere + ": connection refused. " +
+	"Check that the brokers are running and can be reached from here. If the address is wrong, correct bootstrap_servers."
+
 // nowhere is an address without a listener.
 const nowhere = "127.0.0.1:1"
 
@@ -27,7 +30,7 @@ func TestAFailedConnectionIsReportedOnce(t *testing.T) {
 	walk := tf.Walk()
 	config := values{"topic": "orders", "config": map[string]string{"segment.ms": "3600000"}}
 	first := walk.Plan(tf.Resource("kafka_topic_config"), config).Diagnostics.One(t)
-	if first.Summary != "Cannot connect to Kafka: connection refused" || first.Detail != nowhere+": connection refused. Correct bootstrap_servers." {
+	if first.Summary != "Cannot connect to Kafka: connection refused" || first.Detail != refusedDetail {
 		t.Errorf("%s", first)
 	}
 	assignment := values{"topic": "orders", "assignment": map[string]any{"0": []any{1}}}
@@ -93,7 +96,7 @@ func TestRefreshWithoutAConnectionKeepsState(t *testing.T) {
 // A data source needs a connection: a plan cannot continue without its values. In a check block its error
 // becomes a warning, so other data sources and the first resource still report the reason.
 func TestDataSourceWithoutAConnectionIsAnError(t *testing.T) {
-	const reason = nowhere + ": connection refused. Correct bootstrap_servers."
+	const reason = refusedDetail
 	tf := acctest.New(t, values{"bootstrap_servers": []string{nowhere}})
 	walk := tf.Walk()
 	for range 2 {
@@ -118,7 +121,7 @@ func TestDataSourceOfAnUnknownCluster(t *testing.T) {
 func TestActionWithoutAConnectionIsAnError(t *testing.T) {
 	config := values{"levels": map[string]string{"root": "INFO"}}
 	walk := acctest.New(t, values{"bootstrap_servers": []string{nowhere}}).Walk()
-	walk.PlanAction("kafka_set_log_level", config).One(t).Expect(t, nowhere+": connection refused. Correct bootstrap_servers.")
+	walk.PlanAction("kafka_set_log_level", config).One(t).Expect(t, refusedDetail)
 	_, diags := walk.Invoke("kafka_elect_leaders", nil)
 	diags.One(t).Expect(t, "Cannot connect to Kafka. Another error says why.")
 

@@ -28,6 +28,9 @@ const (
 	settingMechanism  = "sasl.mechanism"
 )
 
+// checkBrokers is the remedy for an address at which nothing accepts a connection.
+const checkBrokers = "Check that the brokers are running and can be reached from here. If the address is wrong, correct {}."
+
 // Fault is why a connection could not be used, with the one setting that corrects it. Dialers and
 // token sources may return one.
 type Fault struct {
@@ -171,7 +174,7 @@ func (c *Client) faultOf(request string, err error) *Fault {
 		if call, ok := errors.AsType[*os.SyscallError](reason); ok {
 			reason = call.Err
 		}
-		return fault(reason.Error(), err, "%s", reason)
+		return fault(reason.Error(), err, "%s", reason).fix(settingServers, checkBrokers)
 	case IsClosed(err):
 		return fault("connection closed", err, "the connection was closed before %s was answered", request)
 	default:

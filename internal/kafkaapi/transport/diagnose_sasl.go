@@ -32,7 +32,7 @@ func (c *Client) finalRejection(cn *conn, err error) error {
 
 	keep := keepRejection
 	if cn.login.expiry() != "" && cn.login.HasTokenFile {
-		keep = keepExpiredToken
+		keep, rejected.isRetried = keepExpiredToken, true
 	}
 	c.rejected.note(rejected, keep)
 	return rejected
@@ -148,7 +148,7 @@ func (c *Client) explainToken(err error) error {
 	}
 	reason := c.faultOf("the request for a token", err)
 	found := fault("no access token", err, "could not get a token for %s: %s", c.opts.SASL.name(), reason.Found).fix("sasl.oauthbearer.token_url", "")
-	if reason.Fix != "" {
+	if reason.Fix != "" && reason.Setting != settingServers { // the issuer of tokens is no broker
 		found = found.fix(reason.Setting, reason.Fix)
 	}
 	return found

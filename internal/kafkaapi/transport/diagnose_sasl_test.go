@@ -56,6 +56,9 @@ func TestOnlyAnExpiredTokenOfAFileIsTriedAgainSoon(t *testing.T) {
 			if !errors.Is(client.rejected.recent(), err) || c.isSoon && left > 2*time.Second || !c.isSoon && left != 30*time.Second {
 				t.Errorf("%s: %v is kept for %s", name, err, left)
 			}
+			if remedy := Remedy(err); strings.Contains(remedy, "does not retry") == c.isSoon {
+				t.Errorf("%s is kept for %s, and its remedy is %q", name, left, remedy)
+			}
 		})
 	}
 }

@@ -31,7 +31,7 @@ func (c *Client) dial(ctx context.Context, address string) (net.Conn, *handshake
 			err = context.Cause(ctx)
 		}
 		if errors.Is(err, errNoResponse) {
-			err = fault("connection timed out", err, "connection timed out after %s", c.opts.RequestTimeout)
+			err = fault("connection timed out", err, "connection timed out after %s", c.opts.RequestTimeout).fix(settingServers, checkBrokers)
 		}
 		return nil, nil, err
 	}

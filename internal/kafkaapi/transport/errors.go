@@ -187,6 +187,8 @@ type ConnectError struct {
 	Err error
 	// kind and fix are those of the [Fault] that says most.
 	kind, fix string
+	// isRetried is set if the client soon tries the login again; see keepExpiredToken.
+	isRetried bool
 }
 
 func (e *ConnectError) Error() string {
@@ -195,7 +197,7 @@ func (e *ConnectError) Error() string {
 
 func (e *ConnectError) remedy() string {
 	switch {
-	case errors.Is(e.Err, ErrAuthentication):
+	case errors.Is(e.Err, ErrAuthentication) && !e.isRetried:
 		return strings.TrimSpace(e.fix + " The provider does not retry rejected credentials, because that can lock the account.")
 	case errors.Is(e.Err, ErrWrongCluster):
 		return strings.TrimSpace("Nothing was read or written. " + e.fix)

@@ -87,6 +87,9 @@ func TestConnectionErrorNamesTheWrongAddress(t *testing.T) {
 			tf := acctest.New(t, values{"bootstrap_servers": c.servers, "request_timeout": timeout})
 			got := tf.Plan(tf.Resource(typeName), declare("orders", configs{})).Diagnostics.One(t)
 			wayOut := " Correct bootstrap_servers."
+			if name == "connection refused" {
+				wayOut = " can be reached from here. If the address is wrong, correct bootstrap_servers."
+			}
 			if name == "TLS" || name == "each of three" {
 				wayOut = " Set tls = {}, or KAFKA_ENABLE_TLS=true for the environment variables of Mongey/kafka."
 			}
