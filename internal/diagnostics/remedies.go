@@ -152,6 +152,9 @@ func DidYouMean(key string, known []string) string {
 		return fmt.Sprintf("Kafka 4.0 has split this config in two. For the same limits, set both %q and %q to its value. ", before, after)
 	}
 	if nearest, ok := configset.Nearest(key, known); ok {
+		if strings.HasPrefix(key, "zookeeper.") && !strings.Contains(nearest, "zookeeper.") {
+			return "Kafka 4.0 has removed the configs of ZooKeeper. "
+		}
 		return fmt.Sprintf("Did you mean %q? ", nearest)
 	}
 	return ""

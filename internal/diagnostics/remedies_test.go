@@ -140,3 +140,24 @@ func TestHintForTheConfigThatKafka4HasSplit(t *testing.T) {
 		}
 	}
 }
+
+func TestConfigOfZooKeeperIsNoMisspellingOfAnotherOne(t *testing.T) {
+	const zooKeeper, broker = "zookeeper.session.timeout.ms", "broker.session.timeout.ms"
+	const removed = "Kafka 4.0 has removed the configs of ZooKeeper. "
+
+	for name, c := range map[string]struct {
+		key   string
+		known []string
+		want  string
+	}{
+		"Kafka 4":                   {zooKeeper, []string{broker}, removed},
+		"Kafka 4 with an old file":  {zooKeeper, []string{broker, "zookeeper.connect"}, removed},
+		"misspelled on Kafka 3":     {"zookeeper.session.timeout", []string{broker, zooKeeper}, `Did you mean "` + zooKeeper + `"? `},
+		"another misspelled config": {"broker.session.timeout", []string{broker}, `Did you mean "` + broker + `"? `},
+		"nothing is similar":        {"zookeeper.connect", []string{broker}, ""},
+	} {
+		if got := DidYouMean(c.key, c.known); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

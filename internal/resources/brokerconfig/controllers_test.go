@@ -31,7 +31,8 @@ func checkDefaultFactor(t *testing.T, h *acctest.Harness) {
 	}
 
 	for _, config := range []values{{}, {"partitions": 2}, {"replication_factor": -1}} {
-		plan(config).OneWarning(t).Expect(t, `"orders" will have 1 replica`, "controller", "replication_factor = 2")
+		plan(config).OneWarning(t).Expect(t, `"orders" will have 1 replica`, "controller", "replication_factor = 2",
+			"unless a kafka_topic_assignment")
 	}
 	plan(values{"replication_factor": 1}).None(t)
 	plan(values{"assignment": map[string]any{"0": []any{1}}}).None(t)

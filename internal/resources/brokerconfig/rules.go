@@ -143,7 +143,8 @@ func shadows(planned configs.Planned, brokers described) diag.Diagnostics {
 	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Brokers override the cluster default",
 		configset.Scrub("The cluster default has no effect where a broker has its own value:\n\n"+strings.Join(lines, "\n"), planned.Secrets)+
-			"\n\nTo use the default on these brokers, reset their own values.")}
+			"\n\nTo use the default on these brokers, reset their own values, but only if that keeps all records. "+
+			`The reset of a retention can delete records, so first see "Change a retention" in the guide "Change a broker config".`)}
 }
 
 // described has the configs that live brokers report, sorted by broker id.

@@ -90,6 +90,15 @@ func TestBrokerCannotOverrideUncleanElectionsOfTheController(t *testing.T) {
 	}
 }
 
+func TestAdviceToResetAnOwnValueHasACondition(t *testing.T) {
+	s := situation{stored: "log.retention.ms=-1", set: "log.retention.ms=1000", ofDefault: true}
+	planned, _ := s.plan()
+
+	for _, want := range []string{`broker 1 has "-1"`, "reset their own values", "can delete records", `"Change a broker config"`} {
+		expect(t, s, shadows(planned, described{s.broker()}), want)
+	}
+}
+
 func TestSensitiveListenersAreNotNamed(t *testing.T) {
 	for _, s := range []situation{
 		{set: "listeners=" + testListeners + ",NEW://:9095"},

@@ -49,6 +49,7 @@ func (r *Resource) warnDefaultFactor(ctx context.Context, t declaredTopic, repli
 	return diag.Diagnostics{diag.NewWarningDiagnostic("New topic gets fewer replicas than the brokers' default",
 		fmt.Sprintf("Topic %q will have %s of each partition, because Kafka takes default.replication.factor and "+
 			"num.partitions from the active controller. A broker has default.replication.factor = %d. "+
-			"Set replication_factor = %[3]d, or add the config to server.properties of the controllers.",
+			"Set replication_factor = %[3]d, unless a kafka_topic_assignment sets the replicas of this topic. "+
+			"Or add the config to server.properties of the controllers.",
 			t.Name, display.Count(replicas, "replica"), expected))}
 }
