@@ -25,13 +25,16 @@ resource "kafka_topic_config" "orders" {
   }
 }
 
-# The defaults of all brokers. They change without a restart.
+# A default of all brokers. It changes without a restart.
 resource "kafka_broker_config" "default" {
   cluster_default = true
 
   config = {
-    "log.retention.ms" = "1209600000" # 14 days
+    "log.cleaner.backoff.ms" = "30000" # an idle log cleaner looks for work every 30 seconds
   }
+
+  # Without this line, the apply resets all other configs of the cluster default, such as its retention.
+  unmanaged_keys = ["*"]
 }
 
 # The replicas of an existing topic. The provider chooses the brokers.

@@ -18,8 +18,8 @@ import (
 // guideTopic is the topic of both pages.
 const guideTopic = "orders"
 
-// producerTool is the Java class with which the README writes records.
-const producerTool = "org.apache.kafka.tools.ProducerPerformance"
+// guidePassword is the value of the variable of both pages.
+const guidePassword = acctest.SecretPrefix + "plugin"
 
 // The guide "Get started" shows the output of Terraform.
 func TestAccGuide_getStarted(t *testing.T) {
@@ -31,7 +31,7 @@ func TestAccGuide_getStarted(t *testing.T) {
 	h.Cluster.CreateTopicOn(t, guideTopic, slices.Repeat([][]int32{{1}}, 3)...)
 
 	w.Write("main.tf", configurations[0])
-	w.Run("apply", "-auto-approve").Succeeds()
+	expectExcerpt(t, w.Run("apply", "-auto-approve").Succeeds().Text(), "sensitive_config = (sensitive value)")
 	expectExcerpt(t, w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges).Text(), outputs[0])
 
 	h.ChangeConfigs(acctest.Topic(guideTopic), acctest.Change{"segment.bytes": "1048576"})
@@ -47,41 +47,21 @@ func TestAccGuide_getStarted(t *testing.T) {
 	h.Cluster.WaitTopic(t, guideTopic, 6)
 }
 
-// The first screen of the README shows the plan of its resources, and the quick start applies them.
+// The README shows the plan of its resources, for a topic with one replica and one config.
 // TestAccDemo compares the second output.
 func TestAccGuide_readme(t *testing.T) {
 	configurations, outputs := codeOf(t, "README.md")
-	if len(configurations) != 2 || len(outputs) != 2 {
-		t.Fatalf("the README has %d configurations and %d outputs; the tests play 2 and 2", len(configurations), len(outputs))
+	if len(configurations) != 1 || len(outputs) != 2 {
+		t.Fatalf("the README has %d configurations and %d outputs; the tests play 1 and 2", len(configurations), len(outputs))
 	}
 	h, w := guideWorkspace(t)
-	deleteAfterwards(t, h, guideTopic)
-	runReadmeTool(t, h, "kafka-topics.sh", "org.apache.kafka.tools.TopicCommand")
-	h.Cluster.WaitTopic(t, guideTopic, 1)
-	runReadmeTool(t, h, producerTool, producerTool)
+	h.Cluster.CreateTopicOn(t, guideTopic, []int32{1})
+	h.ChangeConfigs(acctest.Topic(guideTopic), acctest.Change{"segment.bytes": "1048576"})
+	h.Cluster.ProduceRecords(t, guideTopic, 1, testbed.Records{Count: 60, Bytes: 100_000})
 
-	w.Write("main.tf", strings.Join(configurations, "\n"))
+	w.Write("main.tf", cli.ProviderBlock(h.Requests.BootstrapServers())+configurations[0])
 	expectExcerpt(t, w.Run("apply", "-auto-approve").Succeeds().Text(), outputs[0])
 	h.ExpectConfigs(acctest.Topic(guideTopic), map[string]string{"max.message.bytes": "2097152"})
-}
-
-// runReadmeTool runs the Java class of a Kafka tool with the arguments that follow its name in the README.
-func runReadmeTool(t *testing.T, h *acctest.Harness, name, class string) {
-	t.Helper()
-	page := strings.NewReplacer("\\\n", "", `"$KAFKA_BOOTSTRAP_SERVERS"`, h.Cluster.BootstrapServers()[0]).Replace(pageText(t, "README.md"))
-	_, arguments, found := strings.Cut(page, name+" ")
-	if !found {
-		t.Fatalf("the README does not run %s", name)
-	}
-	arguments, _, _ = strings.Cut(arguments, "\n")
-
-	cmd, err := testbed.ToolCommand(t.Context(), class, strings.Fields(arguments)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if output, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s %s: %v\n%s", name, arguments, err, output)
-	}
 }
 
 // guideWorkspace returns a workspace that finds the brokers in its environment.
@@ -92,6 +72,7 @@ func guideWorkspace(t *testing.T) (*acctest.Harness, *cli.Workspace) {
 	w := cli.New(t)
 	w.FailOnRisks()
 	w.Setenv("KAFKA_BOOTSTRAP_SERVERS", strings.Join(h.Requests.BootstrapServers(), ","))
+	w.Setenv("TF_VAR_plugin_password", guidePassword)
 	return h, w
 }
 

@@ -1,4 +1,4 @@
-# The topic must exist. Apply sets these configs and resets all others that are set on the topic.
+# The topic must exist.
 resource "kafka_topic_config" "orders" {
   topic = "orders"
 

@@ -121,8 +121,8 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 		},
 	})
 	resp.Schema.Version = 1
-	resp.Schema.MarkdownDescription = "Manages the dynamic configs of one broker, or the cluster default. The provider applies the configs you " +
-		"declare and resets all others. It does not change static configs (`server.properties`)."
+	resp.Schema.MarkdownDescription = "Manages all dynamic configs of one broker, or of the cluster default. " +
+		"It does not change static configs (`server.properties`)."
 }
 
 // ModifyPlan plans the configs, and warns about a new reload_trigger that has nothing to reload.

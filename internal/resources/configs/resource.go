@@ -112,15 +112,11 @@ const (
 func Schema(ctx context.Context, noun string, entity map[string]schema.Attribute) schema.Schema {
 	attributes := sensitiveAttributes(noun)
 	maps.Copy(attributes, entity)
-	return standaloneSchema(ctx, noun, "The "+noun+" itself is never deleted. ", attributes)
+	return PlainSchema(ctx, noun, attributes)
 }
 
 // PlainSchema is Schema for a model that embeds StandalonePlain.
-func PlainSchema(ctx context.Context, noun string, entity map[string]schema.Attribute) schema.Schema {
-	return standaloneSchema(ctx, noun, "", entity)
-}
-
-func standaloneSchema(ctx context.Context, noun, onDestroy string, others map[string]schema.Attribute) schema.Schema {
+func PlainSchema(ctx context.Context, noun string, others map[string]schema.Attribute) schema.Schema {
 	attributes := Attributes(noun)
 	config, _ := attributes[attrConfig].(schema.MapAttribute)
 	config.MarkdownDescription += " Without `config`, apply resets all undeclared configs, as with `config = {}`."
@@ -132,7 +128,7 @@ func standaloneSchema(ctx context.Context, noun, onDestroy string, others map[st
 		Default:    stringdefault.StaticString(destroyReset),
 		Validators: []validator.String{stringvalidator.OneOf(destroyReset, destroyKeep)},
 		MarkdownDescription: "Effect of a destroy on the configs: `reset` resets them to their inherited values, `keep` leaves them as " +
-			"they are. " + onDestroy + "Default: `reset`.",
+			"they are. Default: `reset`.",
 	}
 	return schema.Schema{Attributes: attributes, Blocks: shared.TimeoutsBlock(ctx, "the configs", false)}
 }

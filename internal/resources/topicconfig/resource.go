@@ -69,8 +69,8 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 				"to the configs of the former topic.",
 		},
 	})
-	resp.Schema.MarkdownDescription = "Manages all configs that are set on an existing topic. The provider applies the configs you declare and " +
-		"resets all others. Use it for a topic that is created outside Terraform, for example by an application. To create the topic, use `kafka_topic`."
+	resp.Schema.MarkdownDescription = "Manages all configs that are set on an existing topic. It never creates or deletes the topic. " +
+		"Use it for a topic that is created outside Terraform, for example by an application. To create the topic, use `kafka_topic`."
 }
 
 // NewList returns the list resource kafka_topic_config.

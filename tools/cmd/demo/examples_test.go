@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -20,7 +21,9 @@ var (
 	// A value of these configs that suits one cluster deletes data, rejects producers or
 	// disconnects clients on another one.
 	riskyConfig = regexp.MustCompile(`"(log\.)?(cleanup\.policy|retention\.bytes|retention\.(hours|minutes)|min\.insync\.replicas|max\.connections.*?)"\s*=`)
-	retention   = regexp.MustCompile(`"(?:log\.)?retention\.ms"\s*=\s*"?(\d+)`)
+	retention   = regexp.MustCompile(`"retention\.ms"\s*=\s*"?(\d+)`)
+	// Any retention of a broker can be shorter than the present one, and reaches topics that the example does not name.
+	brokerRetention = regexp.MustCompile(`"log\.(local\.)?retention\.\w+"\s*=.*`)
 )
 
 // defaultRetention is Kafka's default of retention.ms, in milliseconds.
@@ -29,7 +32,7 @@ const defaultRetention = 7 * 24 * 60 * 60 * 1000
 // risk returns the first config in a Terraform configuration that may do harm on a cluster that the
 // author does not know.
 func risk(configuration string) string {
-	if found := riskyConfig.FindString(configuration); found != "" {
+	if found := cmp.Or(brokerRetention.FindString(configuration), riskyConfig.FindString(configuration)); found != "" {
 		return found
 	}
 	for _, found := range retention.FindAllStringSubmatch(configuration, -1) {
@@ -40,7 +43,7 @@ func risk(configuration string) string {
 	return ""
 }
 
-// People copy examples. None of them may change a config in a way that can delete data or lock
+// People copy examples. None of them may set one of the configs that most often delete data or lock
 // clients out.
 func TestExamplesAreSafeToCopy(t *testing.T) {
 	checked := 0
@@ -73,10 +76,30 @@ func TestExamplesAreSafeToCopy(t *testing.T) {
 	}
 }
 
+// People copy these examples to a cluster in use, where the full set would reset the retention of brokers.
+func TestExamplesForARunningClusterKeepOtherBrokerConfigs(t *testing.T) {
+	resource := regexp.MustCompile(`(?s)resource "kafka_broker_config".*?\n}`)
+	keepsOthers := regexp.MustCompile(`(?m)^ +unmanaged_keys += \["\*"\]`)
+
+	for _, path := range []string{"examples/provider/provider.tf", "templates/guides/retire-a-broker.md"} {
+		content, err := os.ReadFile(filepath.Join(root, path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !keepsOthers.Match(resource.Find(content)) {
+			t.Errorf("%s resets the other configs of brokers", path)
+		}
+	}
+}
+
 func TestRiskIsFound(t *testing.T) {
 	for configuration, want := range map[string]string{
 		`"cleanup.policy"      = "compact"`: "cleanup.policy",
 		`"log.retention.ms" = "259200000"`:  "259200000",
+		`"log.retention.ms" = "1209600000"`: "log.retention.ms",
+		`"log.retention.ms" = var.ms`:       "log.retention.ms",
+		`"retention.ms" = "259200000"`:      "259200000",
+		`"log.cleaner.threads" = "2"`:       "",
 		`"max.connections" = "2000"`:        "max.connections",
 		`"retention.ms" = "604800000"`:      "",
 		`"max.message.bytes" = "2097152"`:   "",

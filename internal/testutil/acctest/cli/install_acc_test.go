@@ -98,7 +98,7 @@ func TestAccInstallIntoPluginDirectory(t *testing.T) {
 	}
 }
 
-// makeInstall runs make install for a plugin directory, and returns the version constraint of README.md.
+// makeInstall runs make install for a plugin directory, and returns a version constraint that it must meet.
 func makeInstall(t *testing.T, plugins string) (version string) {
 	t.Helper()
 	root, err := terraformcli.Root(t.Context())
