@@ -68,7 +68,7 @@ func TopicMissing(topic string) string {
 func NoHealthyReplica(partition string, brokers []int32) string {
 	// An empty broker can become the leader of any partition that has none, and the other replicas then follow it.
 	const ifLost = " Do not start a broker with an empty disk yet, because replicas on other brokers can then delete their records. " +
-		`Before you replace a disk, follow "If a disk is lost" in the guide "Rules for reassignments".`
+		`Before you replace a disk, follow the guide "If a disk is lost".`
 
 	if len(brokers) != 1 {
 		return fmt.Sprintf("Only brokers %s have the records of partition %s, so bring back those that have failed, with their data.",

@@ -86,12 +86,12 @@ func TestAdviceForALostDiskWarnsAndPointsToTheManual(t *testing.T) {
 
 	for _, brokers := range [][]int32{{3}, {3, 2}} {
 		text := NoHealthyReplica("orders-0", brokers)
-		if !strings.Contains(text, "delete their records") || !strings.Contains(text, `"`+section+`"`) || strings.Contains(text, ".sh") {
+		if !strings.Contains(text, "delete their records") || !strings.Contains(text, `the guide "`+section+`"`) || strings.Contains(text, ".sh") {
 			t.Errorf("For the brokers %v: %s", brokers, text)
 		}
 	}
 
-	guide, err := os.ReadFile("../../templates/guides/reassignments.md.tmpl")
+	guide, err := os.ReadFile("../../templates/guides/if-a-disk-is-lost.md")
 	if err != nil || !strings.Contains(string(guide), "# "+section+"\n") {
 		t.Errorf("The guide lacks the section %q: %v", section, err)
 	}
