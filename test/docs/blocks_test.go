@@ -52,7 +52,6 @@ var exceptions = []struct {
 	{`source = "../modules/access"`, elsewhere, "TestAccAccessModules applies it"},
 	{`source = "../modules/balance"`, elsewhere, "TestAccBalanceModule applies it"},
 	{"provider::kafka::", elsewhere, "TestAccFunctions_examples or TestAccBalanceModule applies it"},
-	{"output \"name\" {\n  value = kafka_topic.topic.name", elsewhere, "TestAccPlatformExample applies it"},
 	{"alias             = \"us\"", validated, "needs two clusters"},
 	{"action \"kafka_", elsewhere, "needs Terraform 1.14, and the tests of the actions run it"},
 	{"list \"kafka_", elsewhere, "needs Terraform 1.14, and TestAccQuery runs a list block"},
@@ -103,7 +102,7 @@ func blocks(t *testing.T) map[test][]block {
 
 // unlisted matches the examples that no page prints. TestAccDemo, TestAccPlatformExample,
 // TestAccAccessModules and TestAccBalanceModule apply them.
-var unlisted = regexp.MustCompile(`examples/(demo|platform|modules/connect-worker|modules/balance)/`)
+var unlisted = regexp.MustCompile(`examples/(demo|platform|modules/(access|topic|connect-worker|balance))/`)
 
 // Every other example is on a page, because these tests find it there.
 func TestExamplesAreOnPages(t *testing.T) {
