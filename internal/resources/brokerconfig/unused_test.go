@@ -3,6 +3,7 @@
 package brokerconfig
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -91,11 +92,18 @@ func TestBrokerCannotOverrideUncleanElectionsOfTheController(t *testing.T) {
 }
 
 func TestAdviceToResetAnOwnValueHasACondition(t *testing.T) {
+	const section = "Change a retention"
+
 	s := situation{stored: "log.retention.ms=-1", set: "log.retention.ms=1000", ofDefault: true}
 	planned, _ := s.plan()
 
-	for _, want := range []string{`broker 1 has "-1"`, "reset their own values", "can delete records", `"Change a broker config"`} {
+	for _, want := range []string{`broker 1 has "-1"`, "reset their own values", "can delete records", section} {
 		expect(t, s, shadows(planned, described{s.broker()}), want)
+	}
+
+	guide, err := os.ReadFile("../../../templates/guides/change-a-broker-config.md")
+	if err != nil || !strings.Contains(string(guide), "# "+section+"\n") {
+		t.Errorf("The guide lacks the section %q: %v", section, err)
 	}
 }
 

@@ -119,7 +119,7 @@ func Schema(ctx context.Context, noun string, entity map[string]schema.Attribute
 func PlainSchema(ctx context.Context, noun string, others map[string]schema.Attribute) schema.Schema {
 	attributes := Attributes(noun)
 	config, _ := attributes[attrConfig].(schema.MapAttribute)
-	config.MarkdownDescription += " Without `config`, apply resets all undeclared configs, as with `config = {}`."
+	config.MarkdownDescription += " Leaving it out is the same as `config = {}`."
 	attributes[attrConfig] = config
 	maps.Copy(attributes, others)
 	attributes[attrOnDestroy] = schema.StringAttribute{
