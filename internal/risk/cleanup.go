@@ -32,9 +32,10 @@ func lessCompaction(c ConfigChange) (Effect, bool) {
 	isLimited := min(age, size) < math.MaxInt64
 
 	effect := Effect{summary: otherCleanup, reach: reach{dropsKeys: isLimited && mayInclude(was, "compact")}}
+	if strings.HasPrefix(strings.TrimSpace(will), "[") { // kafka-configs.sh needs brackets, and removes them itself
+		effect.rejection = "Kafka rejects brackets in a list. Separate the policies only with commas."
+	}
 	switch {
-	case strings.HasPrefix(strings.TrimSpace(will), "["): // kafka-configs.sh needs brackets, and removes them itself
-		effect.Reason = "Kafka rejects brackets in a list. Separate the policies only with commas."
 	case ends && isLimited:
 		effect.Reason = "Compaction ends, and the retention deletes even the newest record of a key."
 	case ends:

@@ -133,7 +133,7 @@ func TestPolicyInBracketsDoesNotEndCompaction(t *testing.T) {
 	}
 }
 
-// The reason is the same with and without a retention, so it cannot show that the second edit adds a harm.
+// Brackets change only the message, which is the same with and without a retention.
 func TestPolicyInBracketsStillAddsUpWithARetention(t *testing.T) {
 	loss := Inheritance{
 		Topic:   "_schemas",

@@ -123,7 +123,7 @@ func LayerKey(brokerKey string) (string, bool) {
 	return brokerKey, !isOfTopics
 }
 
-// Effect is the result of a rule about configs. isSame must compare each field that the rule itself sets.
+// Effect is the result of a rule about configs. isSame must compare each field that a rule about outages sets.
 type Effect struct {
 	// Risk and Difference come from the table. Difference has the changed configs with their values.
 	Risk       Name
@@ -134,6 +134,8 @@ type Effect struct {
 
 	// Reason says in full sentences what Kafka does with the new values.
 	Reason string
+	// rejection replaces Reason in the message of a loss. Reason stays, because effects are compared by it.
+	rejection string
 	// Harmless says that the effect is a note: the values are fragile, or the facts leave a doubt.
 	Harmless bool
 	// summary is that of the note. For an outage, the default is lowLimit. A loss without one has no note.

@@ -3,6 +3,7 @@
 package risk
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -377,6 +378,7 @@ func brokerName(broker int32) string {
 func joined(causes []cause) []cause {
 	var all []cause
 	for _, c := range causes {
+		c.Reason = cmp.Or(c.rejection, c.Reason)
 		i := slices.IndexFunc(all, func(earlier cause) bool {
 			return earlier.shows(c.configs) && earlier.others == c.others &&
 				slices.Equal(earlier.brokers, c.brokers) && slices.Equal(earlier.partitions, c.partitions)

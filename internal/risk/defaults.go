@@ -45,8 +45,7 @@ func (c Inheritance) causesAt(broker int32) []cause {
 
 // isWithin reports whether another effect deletes at least the same records for the same reason.
 func (e Effect) isWithin(other Effect) bool {
-	return e.Reason == other.Reason && e.reach.by == other.reach.by && e.reach.limit >= other.reach.limit &&
-		e.reach.dropsKeys == other.reach.dropsKeys
+	return e.Reason == other.Reason && e.reach.by == other.reach.by && e.reach.limit >= other.reach.limit
 }
 
 // DefaultLoss returns how the planned edit of brokers may delete records. It has no cause if no topic can lose any,
