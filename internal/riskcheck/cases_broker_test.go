@@ -179,6 +179,7 @@ func defaultIndexCases() cases {
 	const small = "log.index.size.max.bytes=1199"
 	indexed := records(100, day).ofBytes(4096).on(1, 2) // with 100 entries of 12 bytes
 	orders := given{topic("orders", "", indexed)}
+	offline := given{topic("orders", "", indexed.on(3)), topic("bills", "", indexed.on(3)), down(3)}
 
 	return cases{
 		harm: scenarios{
@@ -189,8 +190,10 @@ func defaultIndexCases() cases {
 			},
 		},
 		beside: scenarios{
-			"the broker has no replica": {given: orders, change: setBroker(3, small)},
-			"a larger index":            {given: orders, change: setDefault("log.index.size.max.bytes=20000000"), unsent: []request{readTopicNames}},
+			"the broker has no replica":   {given: orders, change: setBroker(3, small)},
+			"no leader on another broker": {given: offline, change: setBroker(1, small)},
+			"no leader, and its own size": {given: given{topic("orders", "segment.index.bytes=10485760", indexed.on(3)), down(3)}, change: setDefault(small)},
+			"a larger index":              {given: orders, change: setDefault("log.index.size.max.bytes=20000000"), unsent: []request{readTopicNames}},
 			"another config": {
 				given: orders.and(denied(readTopicNames)), earlier: []Change{setTopic("orders", "segment.index.bytes=20000000")}, change: setDefault("log.roll.ms=86400000"),
 			},
@@ -198,6 +201,9 @@ func defaultIndexCases() cases {
 		unread: scenarios{
 			"sizes": {given: orders.and(denied(readSizes)), change: setDefault("log.index.size.max.bytes=4000000"), want: want{passesWithout(readSizes)}},
 			"brokers, which the check of values reports": {given: orders, change: unreadDefault(small)},
+			"partitions without a leader": {
+				given: offline, change: setDefault(small), want: want{note("did not check whether the indexes", `partition 0 of topic "bills"`)},
+			},
 		},
 	}
 }

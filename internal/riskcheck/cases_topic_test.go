@@ -241,11 +241,18 @@ func topicIndexCases() cases {
 			"the index can still grow":   {given: orders, change: index("1200"), want: want{note("can grow beyond")}},
 		},
 		beside: scenarios{
+			"a follower is down":  {given: orders.and(down(3)), change: index("4000000")},
 			"a full segment fits": {given: orders, change: index("4000000")},
 			"a larger index":      {given: orders, change: index("20000000"), unsent: []request{readSizes}},
 			"another config":      {given: orders, change: setTopic("orders", "retention.ms=1"), unsent: []request{readTopicConfigs}},
 		},
-		unread: scenarios{"sizes": {given: orders.and(denied(readSizes)), change: index("4000000"), want: want{passesWithout(readSizes)}}},
+		unread: scenarios{
+			"sizes": {given: orders.and(denied(readSizes)), change: index("4000000"), want: want{passesWithout(readSizes)}},
+			"a partition without a leader": {
+				given:  given{topic("orders", "", records(1, day), records(1, day).on(3)), down(3)},
+				change: index("1199"), want: want{note("can grow beyond"), note("did not check whether the indexes", "partition 1 ")},
+			},
+		},
 	}
 }
 

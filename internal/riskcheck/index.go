@@ -3,7 +3,9 @@
 package riskcheck
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -22,8 +24,8 @@ func topicIndex(ctx context.Context, f *Facts, c *TopicConfigs) []risk.Finding {
 
 		sizes, err := f.PartitionSizes(ctx)
 		findings := topic.inheritance.SmallerIndex(sizedPartitions(topic.partitions, sizes[c.Entity.Name]))
-		if err != nil {
-			findings = append(findings, risk.IndexNotRead(c.Entity.Name, c.Entity.String(), notRead(err)))
+		if reason := cmp.Or(notRead(err), unknownSize(c.Entity, topic.partitions)); reason.IsSet() {
+			findings = append(findings, risk.IndexNotRead(c.Entity.Name, c.Entity.String(), reason))
 		}
 		return findings
 	}, risk.IndexNotRead)
@@ -43,10 +45,28 @@ func inheritedIndex(ctx context.Context, f *Facts, c *BrokerConfigs) []risk.Find
 		described := f.AllPartitions(ctx)[topic.Topic]
 		return onItsBrokers(topic, described).SmallerIndex(sizedPartitions(described, sizes[topic.Topic]))
 	})
+
+	for _, name := range slices.Sorted(maps.Keys(topics)) {
+		if unknown := unknownSize(c.Entity, f.AllPartitions(ctx)[name]); unknown.IsSet() && c.of(ctx, f, name, topics[name]).LowersIndex() {
+			reason = cmp.Or(reason, unknown)
+			break
+		}
+	}
 	if reason.IsSet() {
 		findings = append(findings, risk.IndexNotRead(c.object(), "all topics", reason))
 	}
 	return findings
+}
+
+// unknownSize names the first partition without a leader that the configs of an entity reach. Only stale replicas report its size.
+func unknownSize(changed kafkaapi.Entity, topic kafkaapi.TopicDescription) risk.Reason {
+	broker, isOfBroker := changed.BrokerID()
+	for _, p := range topic.Partitions {
+		if p.Leader < 0 && (!isOfBroker || slices.Contains(p.Replicas, broker)) {
+			return notRead(fmt.Errorf("partition %d of topic %q has %w", p.Partition, topic.Name, kafkaapi.ErrNoLeader))
+		}
+	}
+	return risk.Reason{}
 }
 
 // sizedPartitions returns the partitions that have a size. They have no replicas if the topic could not be described.
