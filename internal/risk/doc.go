@@ -25,6 +25,7 @@
 //	applications.go  rules: the topics of Kafka Streams and Kafka Connect
 //	insync.go        rules: min.insync.replicas and the replicas in sync
 //	together.go      min.insync.replicas together with other changes of the plan
+//	leaderless.go    rules: min.insync.replicas while a partition has no leader
 //	startup.go       rules: values with which a broker does not start
 //	index.go         rules: an index that is smaller than those of the active segments
 //	cleaner.go       rules: values that stop compaction

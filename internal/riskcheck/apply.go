@@ -61,6 +61,11 @@ func UnnamedObjects(change Change, f risk.Finding) []string {
 		return []string{"quota/" + UnknownEntity().String()}
 	case Credentials:
 		return nil
+	case MinimumWrite:
+		if change.Creates && change.Entity.Type == kafkaapi.EntityTopic {
+			return []string{UnknownName}
+		}
+		return nil
 	default:
 		return []string{UnknownName}
 	}
@@ -68,8 +73,9 @@ func UnnamedObjects(change Change, f risk.Finding) []string {
 
 // withoutCreated removes the topics that this apply has created.
 func (f *Facts) withoutCreated(ctx context.Context, topics []string) []string {
-	if f.settings.HasCreated == nil {
-		return topics
-	}
-	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return f.settings.HasCreated(ctx, topic) })
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return f.hasCreated(ctx, topic) })
+}
+
+func (f *Facts) hasCreated(ctx context.Context, topic string) bool {
+	return f.settings.HasCreated != nil && f.settings.HasCreated(ctx, topic)
 }

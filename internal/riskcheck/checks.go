@@ -30,6 +30,9 @@ var checks = []check{
 	{"a default on Kafka up to 2.4.0", on(forgottenTopicConfigs), fails},
 	{"removed configs that come back", on(returningConfigs), notes},
 
+	// TopicConfigs and BrokerConfigs in a plan, MinimumWrite in an apply
+	{"min.insync.replicas while a partition has no leader", forgottenLeaders, notes},
+
 	// Moves, and TopicConfigs and BrokerConfigs together with the moves of other resources
 	{"the records that the new broker of a partition deletes", on(movedLoss), fails},
 	{"the limits of a new first replica", on(movedLimits), notes},

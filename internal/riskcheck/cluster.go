@@ -12,6 +12,7 @@ import (
 // cluster has the methods of kafkaapi.Client that the readers call. None of them writes. Tests have a cluster in memory.
 type cluster interface {
 	Cluster(ctx context.Context) (kafkaapi.Cluster, error)
+	Features(ctx context.Context) (map[string]int16, error)
 	Identity(ctx context.Context) kafkaapi.Identity
 	ACLDialect() kafkaapi.ACLDialect
 	ConfigDialect() kafkaapi.ConfigDialect
@@ -24,6 +25,7 @@ type cluster interface {
 	AllQuotas(ctx context.Context) (allQuotas, error)
 
 	TopicNames(ctx context.Context) ([]string, error)
+	AllTopics(ctx context.Context) ([]kafkaapi.TopicDescription, error)
 	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
 	DescribeAllReplicas(ctx context.Context, brokers []int32) []kafkaapi.BrokerLogDirs
 	FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error)

@@ -31,6 +31,7 @@ type fakeCluster struct {
 
 	dialect       kafkaapi.ACLDialect
 	configDialect kafkaapi.ConfigDialect
+	features      map[string]int16
 	isUncapped    bool
 	// forgets has the results of ForgetsTopicConfigs.
 	forgets struct{ may, certainly bool }
@@ -106,6 +107,8 @@ func (c *fakeCluster) count(r request) int {
 	defer c.mu.Unlock()
 	return c.sent[r]
 }
+
+func (c *fakeCluster) Features(context.Context) (map[string]int16, error) { return c.features, nil }
 
 func (c *fakeCluster) ACLDialect() kafkaapi.ACLDialect { return c.dialect }
 func (c *fakeCluster) CapsMinInSync() bool             { return !c.isUncapped }

@@ -100,6 +100,11 @@ func (c *fakeCluster) TopicNames(context.Context) ([]string, error) {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.topics)), func(name string) bool { return c.topics[name].isHidden }), nil
 }
 
+func (c *fakeCluster) AllTopics(ctx context.Context) ([]kafkaapi.TopicDescription, error) {
+	names, err := c.TopicNames(ctx)
+	return c.DescribeTopics(ctx, names), err
+}
+
 func (c *fakeCluster) DescribeTopics(_ context.Context, names []string) []kafkaapi.TopicDescription {
 	var topics []kafkaapi.TopicDescription
 	for _, name := range names {

@@ -44,7 +44,7 @@ func (f *Facts) TopicConfigs(ctx context.Context, c *TopicConfigs) (topic descri
 		return topic
 	}
 
-	topic.partitions = f.offsets().Partitions(ctx, entity.Name)
+	topic.partitions = c.readPartitions(ctx, f)
 	all, offline := brokersOf(topic.partitions)
 	if errors.Is(topic.partitions.Err, kafkaapi.ErrNotAuthorized) {
 		cluster, _ := f.kafka.Cluster(ctx)

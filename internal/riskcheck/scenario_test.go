@@ -38,7 +38,7 @@ func casesByCheck() map[string]cases {
 	all := map[string]cases{}
 	for _, some := range []map[string]cases{
 		aclCases(), credentialCases(), topicCases(), brokerCases(), partitionCases(), quotaCases(), deletionCases(), replacementCases(),
-		movedCases(),
+		movedCases(), leaderlessCases(),
 	} {
 		maps.Copy(all, some)
 	}

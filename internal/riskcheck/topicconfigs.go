@@ -22,9 +22,10 @@ type TopicConfigs struct {
 	// Present has the configs of the topic with their synonyms, if the resource has just read them.
 	Present *kafkaapi.EntityConfigs
 
-	earlier earlierChanges
-	topic   lazy.Cell[describedTopic]
-	moves   lazy.Cell[movedTopics]
+	earlier    earlierChanges
+	topic      lazy.Cell[describedTopic]
+	partitions lazy.Cell[kafkaapi.TopicDescription]
+	moves      lazy.Cell[movedTopics]
 }
 
 func (c *TopicConfigs) record(f *Facts) {
@@ -38,6 +39,11 @@ func (c *TopicConfigs) offline(reason risk.Reason) []risk.Finding {
 		return nil
 	}
 	return []risk.Finding{risk.LossNotChecked(c.Entity.Name, c.Entity.String(), reason).Quietly()}
+}
+
+// readPartitions reads them once for all checks.
+func (c *TopicConfigs) readPartitions(ctx context.Context, f *Facts) kafkaapi.TopicDescription {
+	return c.partitions.Value(func() kafkaapi.TopicDescription { return f.offsets().Partitions(ctx, c.Entity.Name) })
 }
 
 // withTopic reads the topic once for all checks. It calls unread with the reason if that fails, and neither function if

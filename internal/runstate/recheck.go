@@ -45,10 +45,12 @@ const (
 	Untracked
 	// ComputedMoves are those of a balance, which its apply chooses.
 	ComputedMoves
+	// Minimum writes min.insync.replicas. A partition may have lost its leader since the plan.
+	Minimum
 )
 
 // isAlwaysJudged reports whether the risks of such a write are warnings if they do not stop it.
-func (k WriteKind) isAlwaysJudged() bool { return k == Drift || k == Untracked }
+func (k WriteKind) isAlwaysJudged() bool { return k == Drift || k == Untracked || k == Minimum }
 
 // RechecksCreates reports whether RecheckRisks judges a takeover, so that a resource can skip requests of its own.
 func (r *Run) RechecksCreates() bool { return r.Kafka != nil && len(r.Risks.FailOn) > 0 }

@@ -4,6 +4,7 @@ package configs
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -192,7 +193,7 @@ func (o *operation) store(ctx context.Context, change configset.Change) error {
 	defer end()
 
 	if err := o.send(ctx, o.planned(change)); err != nil {
-		if kafkaapi.IsRejected(err) {
+		if kafkaapi.IsRejected(err) || errors.Is(err, errStopped) {
 			o.dropWrite()
 		}
 		return err
@@ -206,10 +207,13 @@ func (o *operation) store(ctx context.Context, change configset.Change) error {
 	return err
 }
 
-// send sends the write unless its validation fails.
+// send sends the write unless its validation or its last check fails.
 func (o *operation) send(ctx context.Context, planned Planned) error {
 	at, warnings, err := o.Rules.ValidateWrite(ctx, planned)
 	o.diags.Append(warnings...)
+	if err == nil {
+		err = o.recheckMinimum(ctx, planned.Change)
+	}
 	if err != nil {
 		return err
 	}

@@ -182,6 +182,25 @@ func (o *operation) judge(ctx context.Context, w pendingWrite, earlier *riskchec
 	})
 }
 
+// recheckMinimum judges a write of min.insync.replicas, even an approved one. It comes after all waits of the write,
+// because brokers can fail during them. A stop leaves o.State as it is.
+func (o *operation) recheckMinimum(ctx context.Context, change configset.Change) error {
+	if !slices.Contains(change.Keys(), MinInSyncReplicas) || o.isOfCreatedTopic(ctx) {
+		return nil
+	}
+
+	diags := o.Run.RecheckRisks(ctx, runstate.Write{
+		Kind:    runstate.Minimum,
+		Changes: []riskcheck.Change{riskcheck.MinimumWrite{Entity: o.Entity, Creates: o.Creates}},
+		Effect:  o.Written,
+	})
+	o.diags.Append(diags...)
+	if diags.HasError() {
+		return errStopped
+	}
+	return nil
+}
+
 // valueLines returns a line with the present value of each key, without secrets.
 func (o *operation) valueLines(keys []string, present kafkaapi.EntityConfigs) []string {
 	own, _ := ownConfigs(o.Entity, present.Configs)
