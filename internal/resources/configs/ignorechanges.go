@@ -13,13 +13,16 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
-// keepIgnoredSecrets returns the planned sensitive_keys of an update.
+// ignoresWriteOnly reports whether the configuration of a plan has the write-only map in ignore_changes.
 //
 // With ignore_changes, a plan gets the value of the write-only map in state, which is always null. Validation
-// rejects a version without a map, so that can only mean that the map is ignored. Its keys then stay.
+// rejects a version without a map, so that can only mean that the map is ignored.
+func (v Values) ignoresWriteOnly() bool { return !v.Version.IsNull() && v.WriteOnly.IsNull() }
+
+// keepIgnoredSecrets returns the planned sensitive_keys of an update. The keys of an ignored write-only map stay.
 func (o *operation) keepIgnoredSecrets() types.Set {
 	declared := o.Config.declaredSensitiveKeys()
-	if o.Config.Version.IsNull() || !o.Config.WriteOnly.IsNull() || declared.IsUnknown() {
+	if !o.Config.ignoresWriteOnly() || declared.IsUnknown() {
 		return declared
 	}
 	if !elementsKnown(o.Config.Config) { // it may take over one of the keys

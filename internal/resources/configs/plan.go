@@ -61,6 +61,9 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.Config = o.spelling(r.State.Config, r.Config.Config)
 	planned.Sensitive = o.spelling(r.State.Sensitive, r.Config.Sensitive)
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
+	if r.Config.namesKnown() {
+		o.warnUndeclared(o.undeclaredOfUpdate())
+	}
 	if o.Run.Kafka == nil {
 		o.inspectOffline(ctx, append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
 	}
@@ -252,22 +255,41 @@ func (o *operation) validateAbsentTopic(ctx context.Context) {
 	o.diags.Append(WarnDropped(o.Entity.Name, declared, validated.Configs)...)
 }
 
-// warnUndeclared names every config that a create resets, once. Those that were set after the plan are
-// reset in the apply.
+// undeclaredOfUpdate returns the resets that need more than a line in the diff: all after an import, and those of hidden
+// values that the resource has not applied.
+func (o *operation) undeclaredOfUpdate() []configset.Entry {
+	var undeclared []configset.Entry
+	for _, key := range without(o.updateChange().Delete, o.remembered.Declared) {
+		switch isHidden := slices.Contains(o.prior.SensitiveKeys, key); {
+		case isHidden && !o.Config.ignoresWriteOnly():
+			undeclared = append(undeclared, configset.Entry{Name: key, Hidden: true})
+		case !isHidden && o.remembered.Unapplied:
+			undeclared = append(undeclared, configset.Entry{Name: key, Value: o.prior.Values()[key]})
+		}
+	}
+	return undeclared
+}
+
+// warnUndeclared names the undeclared configs that apply resets. A create names each once, so that its apply adds only
+// those that were set after the plan.
 func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 	var lines []string
+	var caution string
 	for _, entry := range undeclared {
-		if !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
+		if o.doing == creating && !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
 			continue
 		}
 		lines = append(lines, entryLine(entry))
+		if entry.Hidden {
+			caution = " A hidden value cannot be read back, so you can restore it only from your own copy."
+		}
 	}
 	switch list := strings.Join(lines, "\n"); {
 	case list == "":
 	case o.planning:
 		o.diags.AddWarning(fmt.Sprintf("Undeclared configs of %s will be reset", o.Entity),
 			"These configs are set and not declared, so apply resets them to their inherited values:\n\n"+list+
-				"\n\nDeclare them to keep them, or name them in unmanaged_keys to leave them alone.")
+				"\n\nDeclare them to keep them, or name them in unmanaged_keys to leave them alone."+caution)
 	default:
 		o.diags.AddWarning(fmt.Sprintf("More undeclared configs of %s were reset", o.Entity),
 			"These configs were set after the plan. Apply reset them to their inherited values:\n\n"+list)

@@ -85,6 +85,7 @@ func (r *Resource) ValidateConfig(ctx context.Context, req resource.ValidateConf
 // ImportState takes a topic's name, as id or as identity.
 func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequest, resp *resource.ImportStateResponse) {
 	shared.ImportByTopic(ctx, typeName, attrName, req, resp)
+	resp.Diagnostics.Append(configs.ImportState(ctx, resp.Private)...)
 }
 
 // ModifyPlan plans a create, an update, a replacement or a destroy.
