@@ -108,16 +108,18 @@ func tooFewInSync(c ConfigChange) (Effect, bool) {
 		return Effect{Reason: r.Unread.Text, unchecked: true, isDenied: r.Unread.IsDenied}, true
 	case above != "":
 		return Effect{Harmless: true, summary: needsAllReplicas, Reason: "For a partition, this is above its replica count: " + above +
-			". Producers with acks=all fail while one replica is down or a new one is copied."}, true
+			". Producers with acks=all fail while one replica is down or a new one is copied. " + whileTheseReplicas}, true
 	default:
 		return Effect{Harmless: true, summary: needsAllReplicas, Reason: "This equals the replica count: " + equal + ". " +
-			restartStopsProducers}, equal != ""
+			restartStopsProducers + " " + whileTheseReplicas}, equal != ""
 	}
 }
 
 const (
 	needsAllReplicas      = "Producers will need every replica in sync"
 	restartStopsProducers = "The restart of one broker stops producers with acks=all."
+	whileTheseReplicas    = "This holds only while the partition has these replicas."
+	whileThisMinimum      = "This holds only while the partition has this minimum."
 )
 
 // partitionsWith describes the first partitions that match. For a broker, it takes one of each topic.
@@ -167,8 +169,8 @@ func FewerReplicas(p ReplicaCount, minimum int64) []Finding {
 	if p.Replicas != minimum || minimum == 1 {
 		return nil
 	}
-	return []Finding{Note(needsAllReplicas, fmt.Sprintf("Topic %q: partition %d keeps %s, which equals min.insync.replicas. %s",
-		p.Topic, p.Partition, display.Count(p.Replicas, "replica"), restartStopsProducers))}
+	return []Finding{Note(needsAllReplicas, fmt.Sprintf("Topic %q: partition %d keeps %s, which equals min.insync.replicas. %s %s",
+		p.Topic, p.Partition, display.Count(p.Replicas, "replica"), restartStopsProducers, whileThisMinimum))}
 }
 
 // OneReplica judges partitions that go down to one replica. partitions lists their numbers.

@@ -65,7 +65,7 @@ func TestRaisedThrottleAppliesToReassignmentsInProgress(t *testing.T) {
 	moves := func(int32) bool { return true }
 	raised, warnings := b.next(200_000, topic, noted, moves)
 	warnings = append(warnings, b.covered(raised.Set(t.Context(), []throttle.Move{inFlight(m)}))...)
-	mentions(t, warnings, "Broker 1", "150 kB/s", "outside this provider")
+	mentions(t, warnings, "Broker 1", "150 kB/s", "already has")
 	b.throttled(200_000, 2)
 	noted = raised.Held(topic)
 	if !b.moving(m) {

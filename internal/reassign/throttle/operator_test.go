@@ -25,7 +25,7 @@ func TestRatesOfAnOperatorApplyAndStay(t *testing.T) {
 	th := throttle.New(b.client(), 10*mega)
 	m := move(topic, 0, []int32{1}, []int32{2})
 	warnings := b.covered(th.Set(t.Context(), []throttle.Move{m}))
-	mentions(t, warnings, "Broker 1", leaderRate, "7.0 MB/s", "7000000 bytes per second", "outside this provider", "stays")
+	mentions(t, warnings, "Broker 1", leaderRate, "7.0 MB/s", "7000000 bytes per second", "already has", "stays")
 	if len(warnings) != 1 {
 		t.Errorf("Warnings: %q", warnings)
 	}
@@ -136,7 +136,7 @@ func TestThrottleOnOlderVersionsOfKafka(t *testing.T) {
 			th := throttle.New(b.client(), 10*mega)
 			b.setRates(1, map[string]string{leaderRate: "7000000"})
 			warnings := b.covered(th.Set(t.Context(), []throttle.Move{m}))
-			mentions(t, warnings, "Broker 1", "7.0 MB/s", "outside this provider")
+			mentions(t, warnings, "Broker 1", "7.0 MB/s", "already has")
 			b.throttled(10*mega, 2)
 			b.reassign(m)
 			b.ended(m)

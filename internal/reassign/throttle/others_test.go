@@ -129,7 +129,7 @@ func TestReassignmentByAnotherToolKeepsItsThrottle(t *testing.T) {
 	b.reassign(foreign)
 	th := throttle.New(b.client(), 10*mega)
 	warnings := b.covered(th.Set(t.Context(), []throttle.Move{move(ours, 0, []int32{1}, []int32{2})}))
-	mentions(t, warnings, "Broker 1", "200 kB/s", "outside this provider")
+	mentions(t, warnings, "Broker 1", "200 kB/s", "already has")
 	b.quiet(th.Release(t.Context(), nil))
 	if got := b.lists(theirs); !maps.Equal(got, lists) || !b.moving(foreign) {
 		t.Errorf("The other reassignment is in progress: %v; their lists are %v", b.moving(foreign), got)

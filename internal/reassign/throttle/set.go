@@ -218,7 +218,7 @@ func (s *setting) warnOfRates(id int32, found [sides]rate) {
 		noted := s.broker(id).owned[side]
 		switch set, owned := r.decide(s.configured, noted, s.resumed[id]); {
 		case owned == 0:
-			s.warnings = append(s.warnings, fmt.Sprintf("Broker %d has a %s of %s, which was set outside this provider. It is used instead of throttle_bytes_per_second, and stays.",
+			s.warnings = append(s.warnings, fmt.Sprintf("Broker %d already has a %s of %s. It is used instead of throttle_bytes_per_second, and stays.",
 				id, rateKeys[side], Speed(r.value)))
 			return
 		case set != 0 && r.set && r.value != noted:

@@ -172,7 +172,7 @@ func throttleText(preview reassign.Preview, configured int64, limits map[int32]t
 
 	for _, id := range preview.Brokers() {
 		if limit := limits[id]; limit.Others {
-			lines = append(lines, fmt.Sprintf("Broker %d already has a rate that was set outside Terraform, which applies instead: in %s, out %s.",
+			lines = append(lines, fmt.Sprintf("Broker %d already has a rate, which applies instead: in %s, out %s.",
 				id, throttle.Speed(limit.In), throttle.Speed(limit.Out)))
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -118,18 +119,22 @@ func judgeKeys(planned configs.Planned, brokers described) diag.Diagnostics {
 	return diags
 }
 
-// shadows warns if brokers have their own value of a key that the cluster default sets.
+// shadows warns if brokers have their own value of a key that the cluster default sets, unless the two are equal.
 func shadows(planned configs.Planned, brokers described) diag.Diagnostics {
 	if planned.Entity != kafkaapi.ClusterDefault() {
 		return nil
 	}
-	var lines []string
+	var lines, keys []string
 	for _, key := range slices.Sorted(maps.Keys(planned.Change.Set)) {
 		for _, broker := range brokers {
 			if roles, _ := kafkaapi.FindConfig(broker.Configs, keyRoles); key == keyUnclean && roles.Value == "broker" {
 				continue // the controller reads the default, whatever this broker has
 			}
 			if c, ok := kafkaapi.FindConfig(broker.Configs, key); ok && broker.Entity.Own(c) {
+				if !c.Sensitive && configset.Equal(configset.Type(c.Type), c.Stored, planned.Change.Set[key]) {
+					continue
+				}
+				keys = append(keys, key)
 				value := fmt.Sprintf("%q", c.Value)
 				if c.Sensitive || slices.Contains(planned.Hidden, key) {
 					value = "a hidden value"
@@ -141,10 +146,15 @@ func shadows(planned configs.Planned, brokers described) diag.Diagnostics {
 	if len(lines) == 0 {
 		return nil
 	}
+
+	remedy := "To use the default on these brokers, reset their own values"
+	if risk.Concerns(risk.DataLoss, keys) {
+		remedy += ", but only if that keeps all records. " +
+			`The reset of a retention can delete records, so first see "Change a retention" in the guide "Change a broker config"`
+	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Brokers override the cluster default",
 		configset.Scrub("The cluster default has no effect where a broker has its own value:\n\n"+strings.Join(lines, "\n"), planned.Secrets)+
-			"\n\nTo use the default on these brokers, reset their own values, but only if that keeps all records. "+
-			`The reset of a retention can delete records, so first see "Change a retention" in the guide "Change a broker config".`)}
+			"\n\n"+remedy+".")}
 }
 
 // described has the configs that live brokers report, sorted by broker id.

@@ -120,3 +120,25 @@ func TestBrokerThatIsDownIsNotBlamedOnTheChange(t *testing.T) {
 		t.Errorf("The error must name the state, and end with the advice to wait: %s", detail)
 	}
 }
+
+func TestOnlyAnotherValueOverridesTheDefault(t *testing.T) {
+	for name, tt := range map[string]struct {
+		key, own, planned string
+		isHidden          bool
+		warns, cautions   bool
+	}{
+		"equal":             {key: "log.cleaner.threads", own: "2", planned: "2"},
+		"another spelling":  {key: "log.retention.ms", own: "1000", planned: "01000"},
+		"hidden":            {key: "ssl.key.password", isHidden: true, warns: true},
+		"other threads":     {key: "log.cleaner.threads", own: "3", planned: "2", warns: true},
+		"another retention": {key: "log.retention.ms", own: "2000", planned: "1000", warns: true, cautions: true},
+	} {
+		own := kafkaapi.Config{Name: tt.key, Value: tt.own, Stored: tt.own, Sensitive: tt.isHidden, Type: kafkaapi.TypeLong, Source: kafkaapi.SourceDynamicBroker}
+		planned := configs.Planned{Entity: kafkaapi.ClusterDefault(), Change: configset.Change{Set: map[string]string{tt.key: tt.planned}}}
+
+		got := shadows(planned, described{{Entity: kafkaapi.BrokerEntity(1), Configs: []kafkaapi.Config{own}}})
+		if warns := len(got) > 0; warns != tt.warns || warns && strings.Contains(got[0].Detail(), "records") != tt.cautions {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}

@@ -174,7 +174,7 @@ func (w *work) durationText(c conditions) string {
 	}
 
 	if others := slices.DeleteFunc(w.preview.Brokers(), func(id int32) bool { return !c.limits[id].Others }); len(others) > 0 {
-		text += fmt.Sprintf(" On %s, a rate that was set outside Terraform applies instead.", brokerList(others))
+		text += fmt.Sprintf(" On %s, an existing rate applies instead.", brokerList(others))
 	}
 	return strings.TrimSpace(text + " " + otherRate)
 }

@@ -425,12 +425,12 @@ func TestPlanEstimatesTheTimeAtTheThrottle(t *testing.T) {
 	b.throttledTo(1_000_000)
 	// This package's brokers have a rate of 1000 for topics that are held.
 	text := warned(t, b.tf.Plan(r, config).Diagnostics, "New replica assignment")
-	mentions(t, text, "(1 MB/s)", "Broker 1 already has a rate that was set outside Terraform, which applies instead", "1.0 kB/s (1000 bytes per second)", "at least 5h")
+	mentions(t, text, "(1 MB/s)", "Broker 1 already has a rate, which applies instead", "1.0 kB/s (1000 bytes per second)", "at least 5h")
 	b.unlimited()
 	text = warned(t, b.tf.Plan(r, config).Diagnostics, "New replica assignment")
 	mentions(t, text, "With the throttle of 977 KiB per second (1 MB/s)", "at least 20s")
-	if strings.Contains(text.Detail, "outside Terraform") {
-		t.Errorf("It mentions rates that were set outside Terraform: %s", text)
+	if strings.Contains(text.Detail, "already has a rate") {
+		t.Errorf("It mentions other rates: %s", text)
 	}
 	for _, wrong := range []int{0, -1} {
 		b.throttledTo(wrong)
