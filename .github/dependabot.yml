@@ -16,6 +16,17 @@ updates:
     directories: ["/tools/*"]
     schedule: { interval: monthly }
     cooldown: { default-days: 7 }
+    # Go marks the tools as indirect, which Dependabot skips by default. GoReleaser is pinned.
+    allow:
+      - { dependency-name: github.com/CycloneDX/cyclonedx-gomod, dependency-type: all }
+      - { dependency-name: github.com/golangci/golangci-lint/v2, dependency-type: all }
+      - { dependency-name: github.com/google/go-licenses/v2, dependency-type: all }
+      - { dependency-name: github.com/hashicorp/terraform-plugin-docs, dependency-type: all }
+      - { dependency-name: github.com/opentofu/opentofu, dependency-type: all }
+      - { dependency-name: github.com/rhysd/actionlint, dependency-type: all }
+      - { dependency-name: github.com/vale-cli/vale/v3, dependency-type: all }
+      - { dependency-name: golang.org/x/vuln, dependency-type: all }
+      - { dependency-name: gotest.tools/gotestsum, dependency-type: all }
     groups:
       tools: { patterns: ["*"] }
 

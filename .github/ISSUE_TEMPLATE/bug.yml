@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-name: Bug
+name: Bug report
 description: The provider fails, or does something else than its documentation says.
 labels: [bug]
 body:
