@@ -19,6 +19,8 @@ const (
 	layouts        = "assignments"
 	moreReplicas   = "added replicas"
 	checkedConfigs = "topic configs, all risks"
+	lowerMinimum   = "lower minimum"
+	checkedMinimum = "lower minimum, all risks"
 	wholeTopics    = "topics"
 	acls           = "ACLs"
 	moreACLs       = "ACLs next to 80,000"
@@ -88,6 +90,14 @@ resource "kafka_topic_config" "t" {
 var topicConfigsOwn = map[string]string{
 	"cleanup.policy": "delete", "retention.ms": "604800000", "min.insync.replicas": "1", "segment.bytes": "1073741824",
 }
+
+const minimums = `
+resource "kafka_topic_config" "t" {
+  count  = var.size
+  topic  = format("bench-%05d", count.index)
+  config = { "min.insync.replicas" = 2 - var.edition }
+}
+`
 
 // One resource for each of the three brokers, and one for the cluster default.
 const brokerConfigs = `
@@ -175,6 +185,8 @@ func knownSubjects() []subject {
 		{name: layouts, resources: assignments, needsTopics: true, reset: resetReplicas},
 		{name: moreReplicas, resources: addedReplicas, needsTopics: true, reset: resetReplicas},
 		{name: checkedConfigs, resources: byCount, settings: allRisks, needsTopics: true, reset: resetConfigs},
+		{name: lowerMinimum, resources: minimums, needsTopics: true},
+		{name: checkedMinimum, resources: minimums, settings: allRisks, needsTopics: true},
 		{name: wholeTopics, resources: newTopics, cleanUp: deleteTopics},
 		{name: acls, resources: accessRules, cleanUp: deleteACLs},
 		{name: quotas, resources: userQuotas},
