@@ -44,7 +44,7 @@ func TestEstimateDependsOnTheSlowestBroker(t *testing.T) {
 		want       []string
 		not        string
 	}{
-		{"slowest broker", 10 * mega, nil, []string{"9.5 MiB per second (10 MB/s)", "at least 50s."}, "outside Terraform"},
+		{"slowest broker", 10 * mega, nil, []string{"9.5 MiB per second (10 MB/s)", "at least 50s."}, "already has"},
 		{
 			"rate of an operator", 10 * mega, map[int32]throttle.Limits{1: {In: 10 * mega, Out: 10 * mega}, 2: {In: 2 * mega, Out: 10 * mega, Others: true}},
 			[]string{"(2000000 bytes per second) on broker 2, this takes at least 2m30s.", "Broker 2 already has a rate, which applies instead: in 2.0 MB/s (2000000 bytes per second)"}, "Broker 1",

@@ -34,7 +34,7 @@ func openReleasedState(h harness, w *cli.Workspace, release string) {
 
 	h.moveWithThrottle(topic, 2, 3, 1, slow)
 	w.Write("terraform.tfstate", h.releasedFile(release, "interrupted.json"))
-	w.Run("apply", "-auto-approve", "-var=empty=[3]").Succeeds().Says("0 added, 1 changed, 0 destroyed").SaysNot("outside Terraform")
+	w.Run("apply", "-auto-approve", "-var=empty=[3]").Succeeds().Says("0 added, 1 changed, 0 destroyed").SaysNot("applies instead")
 
 	h.expectSpread(counts{1: 2, 2: 1}, nil)
 	h.expectNoThrottle(topic)

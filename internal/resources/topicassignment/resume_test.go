@@ -30,7 +30,7 @@ func TestInterruptedCreateKeepsItsThrottleItsOwn(t *testing.T) {
 	p := b.tf.Plan(r, config.With("timeouts", values{"create": "2m"}))
 	diags := b.tf.ApplyPlan(p)
 	diags.NoErrors(t)
-	if text := p.Diagnostics.String() + diags.String(); strings.Contains(text, "set outside") {
+	if text := p.Diagnostics.String() + diags.String(); strings.Contains(text, "set outside") || strings.Contains(text, "already has a") {
 		t.Errorf("The provider does not know its own rate:\n%s", text)
 	}
 	mentions(t, warned(t, diags, "Replication throttle of topic"), "100 kB/s", "interrupted apply", "50 MB/s")
