@@ -19,7 +19,7 @@ func ForgottenLeaders(title string, offline map[string][]Partition) []Finding {
 		detail := fmt.Sprintf("%s of %s is written while partition %d on brokers %s has no leader",
 			MinInSync, title, first.ID, display.IDs(first.Replicas))
 		if others > 0 {
-			detail += ", like " + display.Count(others, "more partition")
+			detail += ", and the same holds for " + display.Count(others, "more partition")
 		}
 		detail += "."
 
