@@ -147,7 +147,24 @@ func TestOutageIsNotCheckedWithoutPermission(t *testing.T) {
 	h.grant(onTopic("ALTER_CONFIGS", topic))
 	config := ofTopic(topic, configs{"min.insync.replicas": "2"})
 
-	h.Plan(h.Resource(topicConfig), config).Diagnostics.OneWarning(t).Expect(t, "not checked", onTopic("DESCRIBE", topic))
+	unlisted := h.Plan(h.Resource(topicConfig), config).Diagnostics
+	unlisted.NoErrors(t)
+	unlisted.Warning(t, "Risk of a planned change was not checked").Expect(t, onTopic("DESCRIBE", topic))
 	h.Provider["fail_on_risks"] = []string{"outage"}
 	h.Plan(h.Resource(topicConfig), config).Diagnostics.One(t).Expect(t, "Risk: outage:"+topic)
+}
+
+func TestLeadersThatCannotBeReadStopNoMinimum(t *testing.T) {
+	testbed.Needs(t, testbed.EligibleLeaders)
+	h := newHarness(t)
+	topic := h.Cluster.UniqueTopic(t, 1, 3)
+	h.grant(onTopic("ALTER_CONFIGS", topic))
+	h.Provider["fail_on_risks"] = []string{"outage"}
+
+	p := h.Plan(h.Resource(topicConfig), ofTopic(topic, configs{"min.insync.replicas": "1"}))
+	p.Diagnostics.OneWarning(t).Expect(t, "without a leader", onTopic("DESCRIBE", topic))
+
+	applied := h.ApplyPlan(p)
+	applied.NoErrors(t)
+	applied.Warning(t, "Risk of a write was not checked").Expect(t, "without a leader")
 }

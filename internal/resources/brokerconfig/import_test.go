@@ -70,7 +70,7 @@ func TestImportedSecretsAreShownByName(t *testing.T) {
 		t.Fatalf("The plan is a %s to %v", p.Action, got)
 	}
 	h.Requests.Reset()
-	h.ApplyPlan(p).WithoutUnused().None(t)
+	h.ApplyPlan(p).WithoutUnused().OneWarning(t).Expect(t, "will be reset")
 	h.ExpectWrite(acctest.Broker(1), acctest.Change{storePassword: otherSecret, truststore: nil})
 	h.Empty(r, config)
 }

@@ -78,11 +78,11 @@ func TestWriteOnlySecretsFromCreateToDestroy(t *testing.T) {
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{truststore: otherSecret})
 	h.Requests.Reset()
 	p = h.Plan(r, config)
-	p.Diagnostics.None(t)
+	p.Diagnostics.OneWarning(t).Expect(t, "will be reset", truststore, "cannot be read back")
 	if p.Action != acctest.Update || !strings.Contains(fmt.Sprint(p.Before["sensitive_keys"]), truststore) || strings.Contains(fmt.Sprint(p.After["sensitive_keys"]), truststore) {
 		t.Fatalf("The plan is a %s from %v to %v", p.Action, p.Before, p.After)
 	}
-	h.ApplyPlan(p).None(t)
+	h.ApplyPlan(p).OneWarning(t).Expect(t, "will be reset")
 	h.ExpectWrite(acctest.Broker(1), acctest.Change{truststore: nil})
 	h.Empty(r, config)
 	shown(t, r.Raw()+fmt.Sprint(p.Before, p.After))

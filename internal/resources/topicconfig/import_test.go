@@ -83,13 +83,14 @@ func TestImportedUnmanagedConfigsStay(t *testing.T) {
 	b.has(configs{"flush.ms": "5000"})
 }
 
-// An imported config that is not declared is planned as a reset, like any other drift.
+// An imported config that is not declared is planned as a reset, with a warning.
 func TestImportedUndeclaredConfigIsReset(t *testing.T) {
 	b := newBench(t, configs{"segment.ms": "3600000", "flush.ms": "5000"})
 	b.tf.Walk().Import(b.resource, b.topic).None(t)
 	p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"}))
-	planned(t, p, acctest.Update, configs{"segment.ms": "3600000"})
-	b.tf.ApplyPlan(p).None(t)
+	plans(t, p, acctest.Update, configs{"segment.ms": "3600000"})
+	p.Diagnostics.OneWarning(t).Expect(t, "will be reset", `flush.ms = "5000"`)
+	b.tf.ApplyPlan(p).OneWarning(t).Expect(t, "will be reset")
 	b.wrote(map[string]any{"flush.ms": nil})
 }
 
