@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
@@ -187,6 +188,13 @@ func (o *operation) judge(ctx context.Context, w pendingWrite, earlier *riskchec
 func (o *operation) recheckMinimum(ctx context.Context, change configset.Change) error {
 	if !slices.Contains(change.Keys(), MinInSyncReplicas) || o.isOfCreatedTopic(ctx) {
 		return nil
+	}
+
+	// Partitions that cannot be read are only a note, so the write must have time left.
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
 	}
 
 	diags := o.Run.RecheckRisks(ctx, runstate.Write{

@@ -29,7 +29,9 @@ type fakeCluster struct {
 	tf *acctest.Terraform
 	// isOffline says that the partition has no leader and no replica in sync.
 	isOffline atomic.Bool
-	writes    atomic.Int32
+	// isSilent says that a Metadata request which names the topic gets no response.
+	isSilent atomic.Bool
+	writes   atomic.Int32
 
 	offline  *kmsg.MetadataResponse
 	defaults map[string]*string
@@ -48,6 +50,9 @@ func startFake(t *testing.T, own configs) *fakeCluster {
 
 	fake.Control(func(request kmsg.Request) (kmsg.Response, error, bool) {
 		fake.KeepControl()
+		if read, ok := request.(*kmsg.MetadataRequest); ok && len(read.Topics) > 0 && c.isSilent.Load() {
+			return nil, nil, true
+		}
 		response := c.respond(request)
 		return response, nil, response != nil
 	})

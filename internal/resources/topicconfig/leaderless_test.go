@@ -132,6 +132,17 @@ func TestEntriesThatAllowAMinimumWithoutALeader(t *testing.T) {
 	}
 }
 
+func TestUnansweredCheckOfLeadersLeavesTimeForTheWrite(t *testing.T) {
+	t.Parallel()
+	w := writesOfTheMinimum()["lowered"]
+	c, r := w.start(t)
+	saved := c.tf.Plan(r, w.to.With("timeouts", values{"update": "10s"}))
+
+	c.isSilent.Store(true)
+	c.tf.ApplyPlan(saved).OneWarning(t).Expect(t, "not checked", "without a leader")
+	c.expectWrites(1)
+}
+
 func TestOtherWritesPassWithoutALeader(t *testing.T) {
 	more := configs{minimumKey: "2", "compression.type": "zstd"}
 	for name, w := range map[string]configWrite{
