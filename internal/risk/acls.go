@@ -18,6 +18,8 @@ type ACLFacts struct {
 	// Existing has the names of the resources by type, for the types that could be listed. It is needed unless
 	// Unprotected is Closed.
 	Existing map[string][]string
+	// Policy has the accepted risks.
+	Policy Policy
 }
 
 // usedOperations are the operations that the provider uses, by resource type.
@@ -237,7 +239,11 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 
 	effect := fmt.Sprintf("This is the first ACL on %s. With allow.everyone.if.no.acl.found=true, all but super users then need "+
 		"an ACL for it. That includes Terraform itself and the brokers.", s)
-	const remedy = " Its present users lose their access unless they get ACLs at the same time."
+	remedy := " Its present users lose their access unless they get ACLs at the same time."
+	summary, doubtful := fmt.Sprintf("First ACL on %q locks out its users", s.object()), "First ACL on a resource may lock out its users"
+	if s.covers(clusterScope) { // Terraform shows only one of several warnings with the same summary
+		remedy, doubtful = firstClusterACLRemedy, "First ACL on the cluster may lock out its users"
+	}
 
 	switch {
 	case f.Unprotected == Closed || f.protects(s) || admitsAll:
@@ -248,13 +254,43 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 	case f.Unprotected == Unreadable:
 		return []Finding{NotChecked(Lockout, object, fmt.Sprintf("whether the first ACL on %s locks out its users", s), f.Reason)}
 	case f.isUnused(s):
-		return nil
+		return f.futureTopics(acl, object)
 	case f.Unprotected == MaybeOpen:
-		return []Finding{Harm(Lockout, object, "First ACL on a resource may lock out its users", effect+remedy+
-			` The brokers have this config and hide its value. If it is false, accept "lockout:first-acl/*".`)}
+		return []Finding{Harm(Lockout, object, doubtful, effect+remedy+hiddenDefault)}
 	default:
-		return []Finding{Harm(Lockout, object, fmt.Sprintf("First ACL on %q locks out its users", s.object()), effect+remedy)}
+		return []Finding{Harm(Lockout, object, summary, effect+remedy)}
 	}
+}
+
+// firstClusterACLRemedy has an order, because any ACL on the cluster takes the right to create the next one.
+const firstClusterACLRemedy = " The brokers must be super users, or this ACL stops them in any order. " +
+	"Unless a super user applies, first create the ACL that allows Alter on the cluster to the principal that applies, " +
+	"and give all other ACLs a depends_on for it. Otherwise only a super user can change ACLs afterwards. " +
+	seeOpenClusters
+
+const seeOpenClusters = `See "Open clusters" in the guide "Required permissions".`
+
+// hiddenDefault ends a message about a first ACL if the cluster is MaybeOpen.
+const hiddenDefault = ` The brokers hide the value of allow.everyone.if.no.acl.found. If it is false, accept "lockout:first-acl/*".`
+
+// futureTopics returns the note for a first ACL on topics that do not exist yet. They have no users, but Terraform may be
+// about to create one. object is that of the risk for an existing topic.
+func (f ACLFacts) futureTopics(acl ACL, object string) []Finding {
+	isKnown := f.principal != ""
+	isOwn := acl.Principal == everyone || isKnown && acl.Principal == f.principal
+	isExempt := f.self.OutsideACLs || isKnown && !f.mayListACLs(f.principal, f.Unprotected)
+	isAccepted := f.Policy.AcceptedBy(Finding{Risk: Lockout, Object: object}) != ""
+	if acl.ResourceType != "Topic" || isOwn || isExempt || isAccepted {
+		return nil
+	}
+
+	detail := fmt.Sprintf("This is the first ACL on %s, so allow.everyone.if.no.acl.found=true no longer applies there. "+
+		"Unless Terraform is a super user, it needs ACLs of its own for a topic that it manages, or each later plan fails. "+
+		"Grant them first. %s", acl.scope(), seeOpenClusters)
+	if f.Unprotected == MaybeOpen {
+		detail += hiddenDefault
+	}
+	return []Finding{Note("First ACL on a new topic may lock out Terraform", detail)}
 }
 
 // isUnused reports whether it is known that the scope has no resource without an ACL.

@@ -92,7 +92,7 @@ func TestNewACL(t *testing.T) {
 		{"Allow app Read Topic ord+", MaybeOpen, "lockout:first-acl/topic/ord"},
 		{"Allow app Read Topic orders", Unreadable, "lockout:first-acl/topic/orders?"},
 		{"Allow app Read Topic ?", Open, "lockout:first-acl/unknown?"},
-		{"Allow app Read Topic new", Open, ""},
+		{"Allow app Read Topic new", Open, "note"},
 		{"Allow app Read Topic secrets", Open, ""},
 		{"Allow * All Topic orders", Open, ""},
 	} {

@@ -23,6 +23,7 @@ func lockoutCases() cases {
 	orders := given{topic("orders", "")}
 	hiddenDefault := orders.and(filesHave(allowEveryone + "="))
 	certain, doubtful := harm("lockout:first-acl/topic/orders", "locks out its users"), harm("lockout:first-acl/topic/orders", "may lock out")
+	future, noted := given{filesHave(allowEveryone + "=true"), topic("other", "")}, note(`Topic "orders"`, allowEveryone)
 
 	return cases{
 		harm: scenarios{
@@ -41,6 +42,8 @@ func lockoutCases() cases {
 				given:  given{filesHave(allowEveryone + "=true"), groups(consumer("app"))},
 				change: addACL("Allow app Read Group app"), want: want{harm("lockout:first-acl/group/app")},
 			},
+			"first ACL on a future topic":            {given: future.and(failOn(risk.Lockout)), change: addACL(first), want: want{noted}},
+			"another topic is accepted":              {given: future.and(accept("lockout:first-acl/topic/other")), change: addACL(first), want: want{noted}},
 			"an unknown topic shows an open cluster": {given: hiddenDefault, change: addACL(first), want: want{certain}},
 			"a super user cannot tell": {
 				given: orders.and(filesHave(allowEveryone+"=", superUsers+"=")), change: addACL(first), want: want{doubtful},
@@ -55,7 +58,7 @@ func lockoutCases() cases {
 			"first ACL with Kafka's default":  {given: orders, change: addACL(first), unsent: []request{readPartitions, readTopicNames}},
 			"first ACL on a closed cluster":   {given: orders.and(filesHave(allowEveryone + "=false")), change: addACL(first)},
 			"a denial shows a closed cluster": {given: hiddenDefault.and(hidesUnknown), change: addACL(first)},
-			"first ACL on a future topic":     {given: given{filesHave(allowEveryone + "=true"), topic("other", "")}, change: addACL(first)},
+			"an accepted future topic":        {given: future.and(accept("lockout:first-acl/topic/ord*")), change: addACL(first)},
 			"first ACL on a future group": {
 				given: given{filesHave(allowEveryone + "=true"), groups(consumer("other"))}, change: addACL("Allow app Read Group app"),
 			},
@@ -203,7 +206,7 @@ func producerCases() cases {
 			firstTen = append(firstTen, harm(fmt.Sprintf("outage:t%02d", i)).without("Risk:"))
 		}
 	}
-	acceptFirst := func(c *fakeCluster) { c.settings.Policy.Accept = []string{"outage:t00", "outage:t01"} }
+	acceptFirst := accept("outage:t00", "outage:t01")
 
 	return cases{
 		harm: scenarios{

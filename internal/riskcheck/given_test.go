@@ -66,6 +66,10 @@ func failOn(names ...risk.Name) fact {
 	return func(c *fakeCluster) { c.settings.Policy.FailOn = names }
 }
 
+func accept(entries ...string) fact {
+	return func(c *fakeCluster) { c.settings.Policy.Accept = entries }
+}
+
 // topic adds a topic with configs as values takes them. Without partitions, it has an empty one.
 func topic(name, configs string, partitions ...fakePartition) fact {
 	return func(c *fakeCluster) {
