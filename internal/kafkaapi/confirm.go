@@ -5,6 +5,7 @@ package kafkaapi
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -42,7 +43,7 @@ type confirmation[T any] struct {
 
 // run waits for the writes that have no error, and sets ErrNeverShown for those that no broker shows. Brokers apply
 // changes in the order of the request, so all are asked for the last write, and one for the others. If no broker
-// responds, the response to the write stands.
+// responds, or if the last read is denied, the response to the write stands.
 func (c *confirmation[T]) run(ctx context.Context, writes []T, errs []error) {
 	c.writes, c.shown = writes, map[int]bool{}
 
@@ -106,12 +107,17 @@ func (c *confirmation[T]) awaitOthers(ctx context.Context, indexes []int) {
 // check records which of the writes a broker shows, and returns the others.
 func (c *confirmation[T]) check(ctx context.Context, broker transport.Target, indexes []int) (missing []int, err error) {
 	isShown, err := c.read(ctx, broker, convert(indexes, func(i int) T { return c.writes[i] }))
-	if err != nil {
-		return indexes, err
-	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
+	// A write can take the principal's own access before a read shows it, so the earlier reads may have been too early.
+	if errors.Is(err, ErrNotAuthorized) {
+		maps.DeleteFunc(c.shown, func(_ int, shown bool) bool { return !shown })
+	}
+	if err != nil {
+		return indexes, err
+	}
 
 	for _, i := range indexes {
 		shown := isShown(c.writes[i])

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -83,6 +84,65 @@ func expectNeverShown(t *testing.T, typeName string, action acctest.Action) {
 	h.ApplyPlan(plan).One(t).Expect(t, user, "no broker shows")
 	if r.Exists() != (action == acctest.Delete) {
 		t.Errorf("The state has changed to %v", r.State())
+	}
+}
+
+// denial returns the response of a broker that denies a read of ACLs, quotas or credentials, or nil for other requests.
+func denial(request kmsg.Request) kmsg.Response {
+	code, response := kerr.ClusterAuthorizationFailed.Code, request.ResponseKind()
+	switch r := response.(type) {
+	case *kmsg.DescribeACLsResponse:
+		r.ErrorCode = code
+	case *kmsg.DescribeClientQuotasResponse:
+		r.ErrorCode = code
+	case *kmsg.DescribeUserSCRAMCredentialsResponse:
+		r.ErrorCode = code
+	default:
+		return nil
+	}
+	return response
+}
+
+// A write can take Terraform's own access before a broker shows it. Here no broker gets the write, so that the first
+// read is certain to lack it.
+func TestAccessWriteStandsIfItsConfirmationIsDenied(t *testing.T) {
+	t.Parallel()
+	for typeName := range accessOf("") {
+		for _, action := range []acctest.Action{acctest.Create, acctest.Delete} {
+			t.Run(typeName+" "+string(action), func(t *testing.T) { expectDeniedWriteStands(t, typeName, action) })
+		}
+	}
+}
+
+func expectDeniedWriteStands(t *testing.T, typeName string, action acctest.Action) {
+	t.Helper()
+	h, user := acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)
+	r, config := h.Resource(typeName), accessOf(user)[typeName]
+	defer func() { h.Destroy(h.Create(typeName, accessOf(user)[typeName])) }()
+	if action == acctest.Delete {
+		h.SetUp(r, config)
+		config = nil
+	}
+	plan := h.Plan(r, config)
+
+	var isWritten atomic.Bool
+	var reads atomic.Int32
+	stop := h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
+		switch kmsg.Key(q.Key) {
+		case kmsg.CreateACLs, kmsg.DeleteACLs, kmsg.AlterClientQuotas, kmsg.AlterUserSCRAMCredentials:
+			isWritten.Store(true)
+		default:
+			if q.Body != nil && denial(q.Body) != nil && isWritten.Load() && reads.Add(1) > int32(len(h.Cluster.BootstrapServers())) {
+				return testbed.Answer(denial(q.Body))
+			}
+		}
+		return acceptAndDrop(user)(q)
+	})
+	defer stop()
+
+	h.ApplyPlan(plan).None(t)
+	if r.Exists() != (action == acctest.Create) || reads.Load() == 0 {
+		t.Errorf("After %d reads, the state is %v", reads.Load(), r.State())
 	}
 }
 
