@@ -51,6 +51,7 @@ func TestConnections(t *testing.T) {
 	t.Run("guide, commands", h.namesVariablesInCommands)
 	t.Run("one error", h.failsOnce)
 	t.Run("log", h.hidesSecrets)
+	t.Run("ACLs of a pipeline", h.appliesTheACLsOfAPipeline) // last, because its failure would lock out the others
 }
 
 func (h *secured) connectsByBlock(t *testing.T) {

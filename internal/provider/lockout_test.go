@@ -4,9 +4,13 @@ package provider_test
 
 import (
 	"fmt"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed/listeners"
 )
 
@@ -55,9 +59,8 @@ func (h *secured) warnsOfTheFirstACL(t *testing.T) {
 
 	tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", "Cluster").With("resource_name", "kafka-cluster")).
 		Diagnostics.OneWarning(t).Expect(t, "first ACL", "Risk: lockout:first-acl/cluster/kafka-cluster")
-	for _, unused := range []string{"Topic", "Group"} {
-		tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", unused)).Diagnostics.None(t)
-	}
+	tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", "Group")).Diagnostics.None(t)
+	tf.Plan(tf.Resource("kafka_acl"), acl).Diagnostics.OneWarning(t).Expect(t, `Topic "orders"`, "ACLs of its own")
 
 	t.Log("A topic that the same apply has created has no users.")
 	tf.Provider["fail_on_risks"] = []string{"lockout"}
@@ -74,4 +77,31 @@ func (h *secured) warnsOfTheFirstACL(t *testing.T) {
 	tf.Apply(tf.Resource("kafka_acl"), acl).Expect(t, "Risk: lockout:first-acl/topic/"+topic)
 	tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": topic}).Diagnostics.One(t).Expect(t, "TOPIC_AUTHORIZATION_FAILED")
 	tf.Plan(tf.Resource("kafka_acl"), acl.With("acl_operation", "Read")).Diagnostics.None(t)
+}
+
+// The user is no super user, so it can change ACLs only while the cluster has none, or while it has Alter.
+func (h *secured) appliesTheACLsOfAPipeline(t *testing.T) {
+	w := cli.New(t)
+	clearEnvironment(t)
+	page, err := os.ReadFile("../../templates/guides/permissions.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, example, _ := strings.Cut(string(page), "```terraform\n")
+	example, _, _ = strings.Cut(example, "```")
+
+	w.Write("main.tf", cli.ProviderBlock(h.Servers(t, listeners.SASL))+strings.ReplaceAll(example, "terraform-apply", listeners.User))
+	w.Setenv("KAFKA_SASL_MECHANISM", testbed.Plain)
+	w.Setenv("KAFKA_SASL_USERNAME", listeners.User)
+	w.Setenv("KAFKA_SASL_PASSWORD", listeners.Password)
+
+	// -target fixes orders that Terraform may also choose itself.
+	w.Run("plan").Succeeds().Says("First ACL on the cluster")
+	w.Run("apply", "-auto-approve", "-target=kafka_acl.plan_cluster").Succeeds()
+	w.Run("apply", "-auto-approve").Succeeds()
+	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
+	w.Run("destroy", "-auto-approve", "-target=kafka_acl.apply_alter").Succeeds()
+	if left := w.State(); len(left) > 0 {
+		t.Errorf("These ACLs do not depend on Alter: %v", left)
+	}
 }
