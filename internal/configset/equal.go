@@ -43,6 +43,8 @@ func Equal(t Type, a, b string) bool {
 		return sameNumber(javaDouble, a, b)
 	case List:
 		return sameList(a, b)
+	case String:
+		return isCompactAndDelete(a) && isCompactAndDelete(b)
 	case Unknown:
 		x, isIntegerA := integer(a)
 		y, isIntegerB := integer(b)
@@ -163,6 +165,12 @@ func javaDouble(text string) (float64, bool) {
 // sameList compares the items in order. Repeated items count once, because brokers since Kafka 4.2
 // drop them (KIP-1161).
 func sameList(a, b string) bool { return slices.Equal(listItems(a), listItems(b)) }
+
+// isCompactAndDelete reports whether the text has both cleanup policies, in any order. Redpanda describes
+// cleanup.policy as a string, and always puts compact first.
+func isCompactAndDelete(text string) bool {
+	return sameList(text, "compact,delete") || sameList(text, "delete,compact")
+}
 
 // listItems splits a list at its commas and trims the items.
 func listItems(text string) []string {

@@ -121,3 +121,28 @@ func reportsAsDefault(key, value string) imitation {
 		})
 	}
 }
+
+// describesPolicyAsString describes cleanup.policy as a string and not as a list, with compact before delete.
+func describesPolicyAsString(e *testbed.Exchange) {
+	testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+		for _, resource := range response.Resources {
+			for i, c := range resource.Configs {
+				if c.Name != "cleanup.policy" {
+					continue
+				}
+
+				resource.Configs[i].ConfigType = kmsg.ConfigTypeString
+				putCompactFirst(c.Value)
+				for _, synonym := range c.ConfigSynonyms {
+					putCompactFirst(synonym.Value)
+				}
+			}
+		}
+	})
+}
+
+func putCompactFirst(policy *string) {
+	if policy != nil && *policy == "delete,compact" {
+		*policy = "compact,delete"
+	}
+}

@@ -120,6 +120,7 @@ var Redpanda = Profile{"Redpanda", []behavior{
 	},
 	// Redpanda does this with configs of its tiered storage. Kafka rejects those, so another one stands in.
 	{reportsAsDefault("compression.type", "producer"), redpandaHandlers + "configs/config_response_utils.cc"},
+	{describesPolicyAsString, redpandaHandlers + "configs/config_response_utils.cc, and src/v/model/model.cc"},
 }}
 
 // WarpStream imitates WarpStream.
