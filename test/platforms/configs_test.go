@@ -60,6 +60,21 @@ func TestConfigThatIsReportedAsDefaultSettles(t *testing.T) {
 	}
 }
 
+func TestReorderedPolicySettles(t *testing.T) {
+	h := newHarness(t, platformprofile.Redpanda)
+	r := h.Resource("kafka_topic")
+	both := configs{"cleanup.policy": "delete,compact"}
+	for _, declared := range []configs{both, {"cleanup.policy": "compact"}, both} {
+		h.Apply(r, h.declare(declared)).NoErrors(t)
+		h.ExpectConfigs(acctest.Topic(h.topic), declared)
+		h.Empty(r, h.declare(declared))
+	}
+
+	imported := h.Resource("kafka_topic_config")
+	h.Walk().Import(imported, h.topic).NoErrors(t)
+	h.Empty(imported, values{"topic": h.topic, "config": both})
+}
+
 func TestAddedConfigStays(t *testing.T) {
 	for _, c := range []struct {
 		platform   platformprofile.Profile
@@ -105,7 +120,9 @@ func TestLockedConfigHasARemedy(t *testing.T) {
 	imported := h.Resource("kafka_topic")
 	h.Walk().Import(imported, h.topic).NoErrors(t)
 	h.Plan(imported, h.declare(declared)).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)
-	h.Apply(imported, h.declare(declared).With("unmanaged_keys", []string{"segment.bytes"})).None(t)
+	kept := h.Plan(imported, h.declare(declared).With("unmanaged_keys", []string{"segment.bytes"}))
+	kept.Diagnostics.OneWarning(t).Expect(t, "segment.bytes", "keep their values")
+	h.ApplyPlan(kept).NoErrors(t)
 
 	r, config := h.Resource("kafka_topic_config"), values{"topic": h.topic, "config": declared}
 	h.Plan(r, config).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)

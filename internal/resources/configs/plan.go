@@ -63,6 +63,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
 	if r.Config.namesKnown() {
 		o.warnUndeclared(o.undeclaredOfUpdate())
+		o.warnUnmanaged(planned)
 	}
 	if o.Run.Kafka == nil {
 		o.inspectOffline(ctx, append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
@@ -201,6 +202,18 @@ func (o *operation) warnNotResettable(desired configset.Desired) {
 	}
 }
 
+// warnUnmanaged names the unmanaged configs that the diff of an update removes, because that looks like a reset. The
+// state has such configs after an import, which does not know unmanaged_keys.
+func (o *operation) warnUnmanaged(planned Values) {
+	removed := without(o.prior.Keys(), slices.Concat(planned.state().Keys(), o.Config.desired().Keys()))
+	kept := slices.DeleteFunc(without(removed, o.remembered.Declared), func(key string) bool { return !o.unmanaged.Match(key) })
+	if len(kept) > 0 {
+		o.diags.AddWarning(fmt.Sprintf("Unmanaged configs of %s keep their values", o.Entity),
+			fmt.Sprintf("The plan shows the removal of these unmanaged configs: %s. "+
+				"Apply removes them only from the state, so they keep their values in Kafka.", display.AllNames(kept)))
+	}
+}
+
 // readBeforeCreate returns the configs that a create finds. A plan of many creates reads as a refresh of many does, and
 // Create reads again. A topic counts as missing only if no live broker knows it.
 func (o *operation) readBeforeCreate(ctx context.Context) kafkaapi.EntityConfigs {
@@ -264,14 +277,14 @@ func (o *operation) undeclaredOfUpdate() []configset.Entry {
 		case isHidden && !o.Config.ignoresWriteOnly():
 			undeclared = append(undeclared, configset.Entry{Name: key, Hidden: true})
 		case !isHidden && o.remembered.Unapplied:
-			undeclared = append(undeclared, configset.Entry{Name: key, Value: o.prior.Values()[key]})
+			undeclared = append(undeclared, configset.Entry{Name: key})
 		}
 	}
 	return undeclared
 }
 
 // warnUndeclared names the undeclared configs that apply resets. A create names each once, so that its apply adds only
-// those that were set after the plan.
+// those that were set after the plan. An update leaves the values to its diff, which hides those that are marked sensitive.
 func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 	var lines []string
 	var caution string
@@ -279,7 +292,11 @@ func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 		if o.doing == creating && !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
 			continue
 		}
-		lines = append(lines, entryLine(entry))
+		if o.doing == creating || entry.Hidden {
+			lines = append(lines, entryLine(entry))
+		} else {
+			lines = append(lines, "  "+display.Name(entry.Name))
+		}
 		if entry.Hidden {
 			caution = " A hidden value cannot be read back, so you can restore it only from your own copy."
 		}

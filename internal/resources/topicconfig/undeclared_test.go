@@ -20,13 +20,13 @@ func TestUpdateListsItsResetsOnlyAfterAnImport(t *testing.T) {
 
 			for _, resets := range []values{config, config.With("config", values{"compression.type": acctest.Unknown})} {
 				got := tf.Plan(r, resets).Diagnostics.OneWarning(t)
-				got.Expect(t, `Undeclared configs of topic "orders" will be reset`, `flush.ms = "1000"`)
-				if got.Contains("compression.type") || got.Contains("read back") {
+				got.Expect(t, `Undeclared configs of topic "orders" will be reset`, "flush.ms")
+				if got.Contains("1000") || got.Contains("compression.type") || got.Contains("read back") {
 					t.Errorf("The warning is %s", got)
 				}
 			}
 
-			tf.Plan(r, config.With("unmanaged_keys", []string{"flush.*"})).Diagnostics.None(t)
+			tf.Plan(r, config.With("unmanaged_keys", []string{"flush.*"})).Diagnostics.OneWarning(t).Expect(t, "flush.ms", "keep their values")
 			tf.Plan(r, config.With("unmanaged_keys", acctest.Unknown)).Diagnostics.None(t)
 
 			tf.Apply(r, config.With("config", configs{"flush.ms": "2000", "compression.type": "lz4"})).None(t)
