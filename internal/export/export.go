@@ -281,6 +281,9 @@ func (e *export) admitToFiles(ctx context.Context, k kind, l listed) bool {
 			r["unmanaged_keys"] = textList(configset.ExactGlobs(keys))
 		}
 	}
+	if k.typeName == "kafka_broker_config" && r.text("id") == "default" {
+		e.warnOfMinimum(e.from.server.UnlistedMinimum(ctx))
+	}
 	if k.onlyConfigs && r["config"].IsNull() {
 		return false
 	}
@@ -295,6 +298,19 @@ func (e *export) admitToFiles(ctx context.Context, k kind, l listed) bool {
 			"Apply waits for the reassignment and removes the throttle.", r.text("id")))
 	}
 	return true
+}
+
+// warnOfMinimum names the cluster default's min.insync.replicas that the export leaves out. Kafka sets 1 itself.
+func (e *export) warnOfMinimum(value string, err error) {
+	const remedy = `To manage it, see "Import" on the page of kafka_broker_config.`
+
+	switch {
+	case err != nil:
+		e.warn(fmt.Sprintf("The export may leave out the cluster default's min.insync.replicas, which it cannot read: %v. %s", err, remedy))
+	case value != "" && value != "1":
+		e.warn(fmt.Sprintf("The export leaves out the cluster default's min.insync.replicas = %s, because Kafka cannot reset it. "+
+			"Terraform does not notice if it changes. %s", value, remedy))
+	}
 }
 
 // reject counts and names an object that Terraform cannot import.

@@ -70,7 +70,8 @@ func kinds() []kind {
 			return "broker_" + r.text("id")
 		},
 		attributes: []string{"broker_id", "cluster_default", "config", "unmanaged_keys"},
-		about:      "Terraform resets dynamic configs that are set on a broker and missing here.",
+		about: "Terraform resets dynamic configs that are set on a broker and missing here, " +
+			"except for the cluster default's min.insync.replicas if Kafka cannot reset it.",
 	}, {
 		name: "group_configs", typeName: "kafka_group_config", label: byID, names: onlyID, onlyConfigs: true,
 		identify:   stored.group,

@@ -5,6 +5,7 @@ package export_test
 import (
 	"fmt"
 	"math"
+	"os"
 	"strings"
 	"testing"
 
@@ -95,5 +96,46 @@ func TestAccExport_summary(t *testing.T) {
 	}
 	if strings.Contains(output, "changes nothing") {
 		t.Error("The output promises a plan without changes")
+	}
+}
+
+func TestAccExport_defaultMinimum(t *testing.T) {
+	const key = "min.insync.replicas"
+	h := acctest.NewHarness(t, own.Cluster(t))
+	servers := h.Cluster.BootstrapServers()
+	defer h.ResetBrokerConfigs()
+
+	warns := func(w *cli.Workspace, args ...string) bool {
+		code, output := run(t, w, servers, append([]string{"broker_configs", "-name-regex", "^default$"}, args...)...)
+		if code != export.Complete && code != export.Listed {
+			t.Errorf("The export ends with %d", code)
+		}
+		return strings.Contains(output, key)
+	}
+
+	h.ChangeConfigs(acctest.ClusterDefault, acctest.Change{key: "1"})
+	if warns(workspace(t, servers)) {
+		t.Error("The export names Kafka's own minimum")
+	}
+
+	// Without eligible leader replicas, Kafka can reset the minimum, so it is exported.
+	isLeftOut := testbed.Has(testbed.EligibleLeaders)
+	h.ChangeConfigs(acctest.ClusterDefault, acctest.Change{key: "2"})
+	if warns(workspace(t, servers)) != isLeftOut || warns(workspace(t, servers), "-list") {
+		t.Error("The warning is wrong for a default that has only the minimum")
+	}
+
+	h.ChangeConfigs(acctest.ClusterDefault, acctest.Change{"log.cleaner.threads": "1"})
+	w := workspace(t, servers)
+	if warns(w) != isLeftOut {
+		t.Error("The warning is wrong for a default that has another config")
+	}
+	if file, err := os.ReadFile(w.Path("broker_configs.tf")); err != nil || !strings.Contains(string(file), key) {
+		t.Errorf("The file does not name the minimum: %s %v", file, err)
+	}
+
+	w.Run("apply", "-auto-approve").Succeeds().Says("1 imported, 0 added, 0 changed")
+	if warns(workspace(t, servers), "-managed", w.Path("terraform.tfstate")) {
+		t.Error("The export names the minimum of a managed default")
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/brokerconfig"
 )
 
 // listChunk is how many listed objects are read at the same time. The client sends their requests
@@ -71,6 +72,12 @@ func (s *server) CheckListsAllTopics(ctx context.Context) error {
 		return errors.New(diagnostics.Explain(err, ""))
 	}
 	return nil
+}
+
+// UnlistedMinimum returns the cluster default's min.insync.replicas if lists leave it out, and otherwise "". The
+// provider must be connected.
+func (s *server) UnlistedMinimum(ctx context.Context) (string, error) {
+	return brokerconfig.UnresettableMinimum(ctx, s.provider.run)
 }
 
 // LeftOutSuffix ends the summary of the warning about an object that exists and is not listed.

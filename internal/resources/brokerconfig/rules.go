@@ -37,6 +37,19 @@ func (r rules) Unmanaged(ctx context.Context, entity kafkaapi.Entity) (configset
 	return unmanaged, err
 }
 
+// UnresettableMinimum returns the cluster default's min.insync.replicas if Kafka cannot reset it, and otherwise "". An
+// import leaves that config out.
+func UnresettableMinimum(ctx context.Context, run *runstate.Run) (string, error) {
+	entity := kafkaapi.ClusterDefault()
+	unmanaged, err := rules{configs.Defaults{Run: run}}.Unmanaged(ctx, entity)
+	if err != nil || !slices.Contains(unmanaged.NotResettable, configs.MinInSyncReplicas) {
+		return "", err
+	}
+
+	found := run.Kafka.DescribeConfigs(ctx, []kafkaapi.Entity{entity}, kafkaapi.DescribeConfigsOptions{})[0]
+	return found.OwnValues()[configs.MinInSyncReplicas], found.Err
+}
+
 // Inspect finds mistyped keys and secrets in the open, which a broker would store, and warns where
 // a broker will not use a value. It also reports the risks of the change.
 func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagnostics {
