@@ -23,6 +23,9 @@ func leaderlessCases() map[string]cases {
 	created := func(c *fakeCluster) { c.settings.HasCreated = func(context.Context, string) bool { return true } }
 	metadata := []request{readPartitions, readTopicNames}
 
+	const goesAhead = "The write goes ahead"
+	write, written := MinimumWrite{Entity: kafkaapi.Topic("orders")}, want{note(goesAhead).without("again")}
+
 	drifted := setTopic("orders", lowerMinimum)
 	drifted.Written = &Written{}
 
@@ -61,6 +64,13 @@ func leaderlessCases() map[string]cases {
 		unread: scenarios{
 			"the topic":  {given: offline.and(denied(readPartitions)), change: setTopic("orders", lowerMinimum), want: want{passesWithout(readPartitions)}},
 			"all topics": {given: offline.and(denied(readTopicNames)), change: setDefault(lowerMinimum), want: want{passesWithout(readTopicNames)}},
+			"a plan that times out": {
+				given:  offline.and(failing(readPartitions, context.DeadlineExceeded)),
+				change: setTopic("orders", lowerMinimum), want: want{note("run it again").without(goesAhead)},
+			},
+			"a write that times out":     {given: offline.and(failing(readPartitions, context.DeadlineExceeded)), change: write, want: written},
+			"a write without a broker":   {given: offline.and(failing(readPartitions, kafkaapi.ErrBrokerUnavailable)), change: write, want: written},
+			"a write without permission": {given: offline.and(denied(readPartitions)), change: write, want: want{note(reasonFor(readPartitions), goesAhead)}},
 		},
 	}}
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
@@ -24,11 +25,12 @@ type MinimumWrite struct {
 func forgottenLeaders(ctx context.Context, f *Facts, change Change) []risk.Finding {
 	var entity kafkaapi.Entity
 	var writes bool
+	reason := notRead
 	describe := func() kafkaapi.TopicDescription { return f.kafka.DescribeTopics(ctx, []string{entity.Name})[0] }
 
 	switch c := change.(type) {
 	case MinimumWrite:
-		entity, writes = c.Entity, true
+		entity, writes, reason = c.Entity, true, notReadBeforeWrite
 	case *BrokerConfigs:
 		entity, writes = c.Entity, c.plansMinimum()
 	case *TopicConfigs:
@@ -41,12 +43,21 @@ func forgottenLeaders(ctx context.Context, f *Facts, change Change) []risk.Findi
 
 	topics, err := f.reachedByMinimum(ctx, entity, describe)
 	if err != nil && !errors.Is(err, kafkaapi.ErrUnknownTopic) {
-		return []risk.Finding{risk.LeadersNotRead(entity.Name, entity.String(), notRead(err))}
+		return []risk.Finding{risk.LeadersNotRead(entity.Name, entity.String(), reason(err))}
 	}
 
 	offline := withoutReplicaInSync(topics)
 	maps.DeleteFunc(offline, func(topic string, _ []risk.Partition) bool { return f.hasCreated(ctx, topic) })
 	return risk.ForgottenLeaders(entity.String(), offline)
+}
+
+// notReadBeforeWrite is notRead without the advice to run the apply again, because the write does not wait for that.
+func notReadBeforeWrite(err error) risk.Reason {
+	reason := notRead(err)
+	if !reason.IsDenied {
+		reason.Text = diagnostics.Reason(err, nil)
+	}
+	return reason.With(`The write goes ahead. If a partition stays without a leader, see the guide "If a disk is lost".`)
 }
 
 // plansMinimum reports whether the change is that of a plan, and writes min.insync.replicas. An unknown value may

@@ -139,7 +139,11 @@ func TestUnansweredCheckOfLeadersLeavesTimeForTheWrite(t *testing.T) {
 	saved := c.tf.Plan(r, w.to.With("timeouts", values{"update": "10s"}))
 
 	c.isSilent.Store(true)
-	c.tf.ApplyPlan(saved).OneWarning(t).Expect(t, "not checked", "without a leader")
+	got := c.tf.ApplyPlan(saved).OneWarning(t)
+	got.Expect(t, "not checked", "without a leader", "The write goes ahead")
+	if got.Contains("again") {
+		t.Errorf("The write is done, and the warning is %s", got)
+	}
 	c.expectWrites(1)
 }
 
