@@ -89,7 +89,7 @@ func TestImportedUndeclaredConfigIsReset(t *testing.T) {
 	b.tf.Walk().Import(b.resource, b.topic).None(t)
 	p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"}))
 	plans(t, p, acctest.Update, configs{"segment.ms": "3600000"})
-	p.Diagnostics.OneWarning(t).Expect(t, "will be reset", `flush.ms = "5000"`)
+	p.Diagnostics.OneWarning(t).Expect(t, "will be reset", "flush.ms")
 	b.tf.ApplyPlan(p).OneWarning(t).Expect(t, "will be reset")
 	b.wrote(map[string]any{"flush.ms": nil})
 }

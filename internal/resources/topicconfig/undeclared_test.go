@@ -26,7 +26,8 @@ func TestUpdateListsItsResetsOnlyAfterAnImport(t *testing.T) {
 				}
 			}
 
-			tf.Plan(r, config.With("unmanaged_keys", []string{"flush.*"})).Diagnostics.OneWarning(t).Expect(t, "flush.ms", "keep their values")
+			tf.Plan(r, config.With("unmanaged_keys", []string{"flush.*"})).Diagnostics.OneWarning(t).
+				Expect(t, "flush.ms", "keep their values", "replaces the resource")
 			tf.Plan(r, config.With("unmanaged_keys", acctest.Unknown)).Diagnostics.None(t)
 
 			tf.Apply(r, config.With("config", configs{"flush.ms": "2000", "compression.type": "lz4"})).None(t)
