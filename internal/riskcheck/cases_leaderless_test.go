@@ -24,7 +24,7 @@ func leaderlessCases() map[string]cases {
 	metadata := []request{readPartitions, readTopicNames}
 
 	const goesAhead = "The write goes ahead"
-	write, written := MinimumWrite{Entity: kafkaapi.Topic("orders")}, want{note(goesAhead).without("again")}
+	write := MinimumWrite{Entity: kafkaapi.Topic("orders")}
 
 	drifted := setTopic("orders", lowerMinimum)
 	drifted.Written = &Written{}
@@ -68,8 +68,16 @@ func leaderlessCases() map[string]cases {
 				given:  offline.and(failing(readPartitions, context.DeadlineExceeded)),
 				change: setTopic("orders", lowerMinimum), want: want{note("run it again").without(goesAhead)},
 			},
-			"a write that times out":     {given: offline.and(failing(readPartitions, context.DeadlineExceeded)), change: write, want: written},
-			"a write without a broker":   {given: offline.and(failing(readPartitions, kafkaapi.ErrBrokerUnavailable)), change: write, want: written},
+			"a write that times out": {
+				given:  offline.and(failing(readPartitions, context.DeadlineExceeded)),
+				change: write, want: want{note("in time", goesAhead).without("again", "context")},
+			},
+			"an interrupted write": {
+				given: offline.and(failing(readPartitions, context.Canceled)), change: write, want: want{note("interrupted").without(goesAhead)},
+			},
+			"a write without a broker": {
+				given: offline.and(failing(readPartitions, kafkaapi.ErrBrokerUnavailable)), change: write, want: want{note(goesAhead).without("again")},
+			},
 			"a write without permission": {given: offline.and(denied(readPartitions)), change: write, want: want{note(reasonFor(readPartitions), goesAhead)}},
 		},
 	}}

@@ -54,7 +54,12 @@ func forgottenLeaders(ctx context.Context, f *Facts, change Change) []risk.Findi
 // notReadBeforeWrite is notRead without the advice to run the apply again, because the write does not wait for that.
 func notReadBeforeWrite(err error) risk.Reason {
 	reason := notRead(err)
-	if !reason.IsDenied {
+	switch {
+	case errors.Is(err, context.Canceled): // an interrupt also ends the write
+		return reason
+	case errors.Is(err, context.DeadlineExceeded):
+		reason.Text = "the brokers did not respond in time."
+	case !reason.IsDenied:
 		reason.Text = diagnostics.Reason(err, nil)
 	}
 	return reason.With(`The write goes ahead. If a partition stays without a leader, see the guide "If a disk is lost".`)
