@@ -285,8 +285,8 @@ func (f ACLFacts) futureTopics(acl ACL, object string) []Finding {
 	}
 
 	detail := fmt.Sprintf("This is the first ACL on %s, so allow.everyone.if.no.acl.found=true no longer applies there. "+
-		"Unless Terraform is a super user, it needs ACLs of its own for a topic that it manages, or each later plan fails. "+
-		"Grant them first. %s", acl.scope(), seeOpenClusters)
+		"Unless Terraform is a super user, it needs ACLs of its own for a topic that it manages, or each later plan fails. %s",
+		acl.scope(), seeOpenClusters)
 	if f.Unprotected == MaybeOpen {
 		detail += hiddenDefault
 	}
