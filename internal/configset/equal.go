@@ -107,7 +107,7 @@ func LikelyType(name, value string) Type {
 	return List
 }
 
-// SameEquality reports whether [Equal] treats both types alike.
+// SameEquality reports whether [Equal] treats both types alike, apart from the cleanup policy in a String.
 func SameEquality(a, b Type) bool { return equality(a) == equality(b) }
 
 // equality returns one type for each group of types that Equal treats alike.
