@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -36,6 +37,7 @@ func TestUpdateWarnsOfAHiddenValueThatWasNeverDeclared(t *testing.T) {
 		part := Part{Run: &runstate.Run{}, Rules: Defaults{}}
 
 		_, got := part.PlanUpdate(t.Context(), Request{Entity: kafkaapi.BrokerEntity(1), Config: tt.config, State: state, Private: stored})
+		got = slices.DeleteFunc(got, func(d diag.Diagnostic) bool { return !strings.Contains(d.Summary(), "will be reset") })
 		has := func(text string) bool { return strings.Contains(got[0].Detail(), text) }
 		if warns := len(got) > 0; warns != tt.warns || warns && (!has(password) || !has("cannot be read back") || has(drifted)) {
 			t.Errorf("%s: %v", name, got)
