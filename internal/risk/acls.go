@@ -276,9 +276,8 @@ const hiddenDefault = ` The brokers hide the value of allow.everyone.if.no.acl.f
 // futureTopics returns the note for a first ACL on topics that do not exist yet. They have no users, but Terraform may be
 // about to create one. object is that of the risk for an existing topic.
 func (f ACLFacts) futureTopics(acl ACL, object string) []Finding {
-	isKnown := f.principal != ""
-	isOwn := acl.Principal == everyone || isKnown && acl.Principal == f.principal
-	isExempt := f.self.OutsideACLs || isKnown && !f.mayListACLs(f.principal, f.Unprotected)
+	isOwn := acl.Principal != "" && acl.isFor(f.principal)
+	isExempt := f.self.OutsideACLs || f.principal != "" && !f.mayListACLs(f.principal, f.Unprotected)
 	isAccepted := f.Policy.AcceptedBy(Finding{Risk: Lockout, Object: object}) != ""
 	if acl.ResourceType != "Topic" || isOwn || isExempt || isAccepted {
 		return nil
