@@ -23,7 +23,8 @@ func FuzzEqual(f *testing.F) {
 			t.Errorf("%q and %q are equal in one direction only", a, b)
 		case !Equal(typ, a, a) || !Equal(typ, a, " "+a+"\n"):
 			t.Errorf("%q is not equal to itself", a)
-		case equal && !Equal(Unknown, a, b) && !ListContains(a, "compact"): // before Kafka 2.6, the policy is a list of unknown type
+		// Before Kafka 2.6, the cleanup policy is a list of unknown type, and keeps its order.
+		case equal && !Equal(Unknown, a, b) && (typ != String || !isCompactAndDelete(a)):
 			t.Errorf("%q and %q are equal as type %d, but not if the type is unknown", a, b, typ)
 		case !SameEquality(LikelyType("k", a), LikelyType("k", " "+a)):
 			t.Errorf("The likely type of %q depends on a blank", a)

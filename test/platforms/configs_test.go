@@ -122,7 +122,7 @@ func TestLockedConfigHasARemedy(t *testing.T) {
 	h.Plan(imported, h.declare(declared)).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)
 	kept := h.Plan(imported, h.declare(declared).With("unmanaged_keys", []string{"segment.bytes"}))
 	kept.Diagnostics.OneWarning(t).Expect(t, "segment.bytes", "keep their values")
-	h.ApplyPlan(kept).NoErrors(t)
+	h.ApplyPlan(kept).OneWarning(t).Expect(t, "keep their values")
 
 	r, config := h.Resource("kafka_topic_config"), values{"topic": h.topic, "config": declared}
 	h.Plan(r, config).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)
