@@ -5,6 +5,7 @@ package kafkaapi
 import (
 	"context"
 	"fmt"
+	"maps"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
@@ -18,14 +19,15 @@ func TestOnlyADenialDiscardsEarlierReads(t *testing.T) {
 	shown, missing, denied := read{shows: true}, read{}, read{err: fmt.Errorf("listing ACLs: %w", ErrNotAuthorized)}
 
 	for name, c := range map[string]struct {
-		reads            []read
-		fails, isPending bool
+		reads []read
+		// want has no entry for a write whose response stands.
+		want map[int]bool
 	}{
-		"denied after an early read": {reads: []read{missing, denied}, isPending: true},
-		"missing after a denial":     {reads: []read{missing, denied, missing}, fails: true, isPending: true},
-		"shown before a denial":      {reads: []read{shown, denied, missing}},
-		"a deadline":                 {reads: []read{missing, {err: context.DeadlineExceeded}}, fails: true, isPending: true},
-		"a broker that is down":      {reads: []read{missing, {err: ErrBrokerUnavailable}}, fails: true, isPending: true},
+		"denied after an early read": {reads: []read{missing, denied}},
+		"missing after a denial":     {reads: []read{missing, denied, missing}, want: map[int]bool{0: false}},
+		"shown before a denial":      {reads: []read{shown, denied, missing}, want: map[int]bool{0: true}},
+		"a deadline":                 {reads: []read{missing, {err: context.DeadlineExceeded}}, want: map[int]bool{0: false}},
+		"a broker that is down":      {reads: []read{missing, {err: ErrBrokerUnavailable}}, want: map[int]bool{0: false}},
 	} {
 		confirming := confirmation[string]{writes: []string{"write"}, shown: map[int]bool{}}
 		for _, r := range c.reads {
@@ -35,8 +37,7 @@ func TestOnlyADenialDiscardsEarlierReads(t *testing.T) {
 			_, _ = confirming.check(t.Context(), transport.ToBroker(1), []int{0})
 		}
 
-		isShown, wasRead := confirming.shown[0]
-		if fails := wasRead && !isShown; fails != c.fails || !isShown != c.isPending {
+		if !maps.Equal(confirming.shown, c.want) {
 			t.Errorf("%s: the reads have the result %v", name, confirming.shown)
 		}
 	}

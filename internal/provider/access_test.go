@@ -127,13 +127,17 @@ func expectDeniedWriteStands(t *testing.T, typeName string, action acctest.Actio
 
 	var isWritten atomic.Bool
 	var reads atomic.Int32
+	earlyReads := int32(len(h.Cluster.BootstrapServers()))
 	stop := h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
 		switch kmsg.Key(q.Key) {
 		case kmsg.CreateACLs, kmsg.DeleteACLs, kmsg.AlterClientQuotas, kmsg.AlterUserSCRAMCredentials:
 			isWritten.Store(true)
 		default:
-			if q.Body != nil && denial(q.Body) != nil && isWritten.Load() && reads.Add(1) > int32(len(h.Cluster.BootstrapServers())) {
-				return testbed.Answer(denial(q.Body))
+			if q.Body == nil || !isWritten.Load() {
+				break
+			}
+			if denied := denial(q.Body); denied != nil && reads.Add(1) > earlyReads {
+				return testbed.Answer(denied)
 			}
 		}
 		return acceptAndDrop(user)(q)
