@@ -202,19 +202,6 @@ func (o *operation) warnNotResettable(desired configset.Desired) {
 	}
 }
 
-// warnUnmanaged names the unmanaged configs that the diff of an update removes, because that looks like a reset. The
-// state has such configs after an import, which does not know unmanaged_keys. Terraform also shows the warning for -replace.
-func (o *operation) warnUnmanaged(planned Values) {
-	removed := without(o.prior.Keys(), slices.Concat(planned.state().Keys(), o.Config.desired().Keys()))
-	kept := slices.DeleteFunc(without(removed, o.remembered.Declared), func(key string) bool { return !o.unmanaged.Match(key) })
-	if len(kept) > 0 {
-		o.diags.AddWarning(fmt.Sprintf("Unmanaged configs of %s keep their values", o.Entity),
-			fmt.Sprintf("The plan shows the removal of these unmanaged configs: %s. "+
-				"An update removes them only from the state, so they keep their values in Kafka. "+
-				"A plan that replaces the resource does not keep them, so apply the update first.", display.AllNames(kept)))
-	}
-}
-
 // readBeforeCreate returns the configs that a create finds. A plan of many creates reads as a refresh of many does, and
 // Create reads again. A topic counts as missing only if no live broker knows it.
 func (o *operation) readBeforeCreate(ctx context.Context) kafkaapi.EntityConfigs {
