@@ -57,7 +57,7 @@ func (p *Part) Apply(ctx context.Context, r Request) (Values, diag.Diagnostics) 
 	o.Run.MarkWritten(claimed(o.Entity))
 	values := o.Plan
 	values.SensitiveKeys = setValue(slices.Concat(o.Config.sensitiveNames(), o.ignoredSecrets))
-	o.remembered.Declared = append([]string{}, slices.Concat(o.Config.desired().Keys(), o.ignoredSecrets)...)
+	o.remembered.Declared = append([]string{}, o.declaredAfterApply(r.Config)...)
 	slices.Sort(o.remembered.Declared)
 	o.diags.Append(o.remembered.write(ctx, o.Remember, values.state())...)
 	return values, o.diags

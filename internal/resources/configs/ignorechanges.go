@@ -65,3 +65,10 @@ func (o *operation) asPlanned(prior, configured, planned types.Map) types.Map {
 	}
 	return planned
 }
+
+// declaredAfterApply returns the keys to record as declared. configured has the values from before followPlan. With
+// ignore_changes, a plan can have unmanaged configs of an import, and the next apply would reset them if they counted.
+func (o *operation) declaredAfterApply(configured Values) []string {
+	planned := slices.Concat(o.Config.desired().Keys(), o.ignoredSecrets)
+	return without(planned, o.ofOtherTools(without(planned, configured.desired().Keys())))
+}
