@@ -80,7 +80,8 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Optional:    true,
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(shared.Glob)},
 				MarkdownDescription: "Names or patterns of configs that other tools manage. Resources ignore these configs unless they declare " +
-					"them. `*` matches any text, `?` one character, `[a-z]` one character of a range. Default: none. " +
+					"them. If a resource stops declaring a config, the apply resets it once, even if it is listed here. " +
+					"`*` matches any text, `?` one character, `[a-z]` one character of a range. Default: none. " +
 					"Environment variable: `KAFKA_UNMANAGED_KEYS`, separated by commas.",
 			},
 			attrDeletableTopics: schema.SetAttribute{

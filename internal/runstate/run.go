@@ -104,6 +104,14 @@ func (r *Run) Once(key string) bool {
 	return !known
 }
 
+// WarnInPlan returns a warning, except in the plans that Terraform repeats during an apply, where its advice is too late.
+func (r *Run) WarnInPlan(summary, detail string) diag.Diagnostics {
+	if r.Command.isCertainlyApply() {
+		return nil
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic(summary, detail)}
+}
+
 // NotValidated returns the warning for an error of IsNotValidated. first is the object whose change the brokers did
 // not check. A missing permission is WarnReadOnly, and another reason is given once for each kind of object.
 func (r *Run) NotValidated(kind string, first fmt.Stringer, err error) diag.Diagnostics {

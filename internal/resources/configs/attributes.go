@@ -73,7 +73,8 @@ func Attributes(noun string) map[string]schema.Attribute {
 			Optional:    true,
 			Validators:  []validator.Set{setvalidator.ValueStringsAre(shared.Glob)},
 			MarkdownDescription: "Names or patterns of configs that other tools manage. The resource ignores these configs unless it " +
-				"declares them. `*` matches any text, `?` one character, `[a-z]` one character of a range. " +
+				"declares them. If you stop declaring a config, the apply resets it once, even if it is listed here. " +
+				"`*` matches any text, `?` one character, `[a-z]` one character of a range. " +
 				"With `[\"*\"]`, the resource manages only the configs that it declares. The " +
 				"`unmanaged_keys` of the provider apply as well. If you remove a name, the reset of that config takes " +
 				"two applies: the first only stores the shorter list. Default: none.",
@@ -188,8 +189,10 @@ func (v Values) unmanagedKnown() bool {
 }
 
 // namesKnown reports whether every declared name is known, its value or not.
-func (v Values) namesKnown() bool {
-	return !v.Config.IsUnknown() && !v.Sensitive.IsUnknown() && !v.WriteOnly.IsUnknown() && v.unmanagedKnown()
+func (v Values) namesKnown() bool { return v.mapsKnown() && v.unmanagedKnown() }
+
+func (v Values) mapsKnown() bool {
+	return !v.Config.IsUnknown() && !v.Sensitive.IsUnknown() && !v.WriteOnly.IsUnknown()
 }
 
 // DeclaredKeys returns the names that all maps declare, and whether they are known.

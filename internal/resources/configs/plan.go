@@ -65,6 +65,9 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 		o.warnUndeclared(o.undeclaredOfUpdate())
 		o.warnUnmanaged(planned)
 	}
+	if r.Config.mapsKnown() {
+		o.warnResetDespiteEntry()
+	}
 	if o.Run.Kafka == nil {
 		o.inspectOffline(ctx, append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
 	}
