@@ -2,7 +2,12 @@
 
 package runstate
 
-import "sync"
+import (
+	"fmt"
+	"sync"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+)
 
 // PlannedTopics has the topics that the kafka_topic resources of one plan have, give up and create.
 type PlannedTopics struct {
@@ -13,7 +18,7 @@ type PlannedTopics struct {
 }
 
 type plannedTopic struct {
-	isRefreshed, isProtected bool
+	isNew, isRefreshed, isProtected bool
 	// At most one of these is true: see TakeForTainted and Release.
 	isTainted, isReleased bool
 }
@@ -75,6 +80,7 @@ func (p *PlannedTopics) Create(name, compared string) (first string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
+	p.topic(name).isNew = true
 	if p.newNames == nil {
 		p.newNames = map[string]string{}
 	}
@@ -82,4 +88,21 @@ func (p *PlannedTopics) Create(name, compared string) (first string) {
 		p.newNames[compared] = name
 	}
 	return p.newNames[compared]
+}
+
+func (p *PlannedTopics) creates(name string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	return p.topic(name).isNew
+}
+
+// WarnMissingTopic warns that the topic of a new resource does not exist, unless an earlier resource of the plan creates
+// it. The summary has no name, so that Terraform folds many into one.
+func (r *Run) WarnMissingTopic(name string) diag.Diagnostics {
+	if r.Plan().Topics.creates(name) {
+		return nil
+	}
+	return r.WarnInPlan("Topic does not exist", fmt.Sprintf("The topic %q does not exist, so the apply fails unless something creates it first. "+
+		"Check its name. If another resource creates the topic, this one needs a reference to it or a depends_on.", name))
 }

@@ -89,7 +89,7 @@ func (p *operation) reportUnknownLastReplica(ctx context.Context) {
 	}
 
 	var held placement.Assignment
-	for _, partition := range p.kafka.DescribeTopics(ctx, []string{p.Topic})[0].Partitions {
+	for _, partition := range p.describeTopic(ctx).Partitions {
 		held = append(held, partition.Replicas)
 	}
 	p.reportLastReplica(ctx, held, wanted)

@@ -36,5 +36,5 @@ func (p *operation) currentPartitions(ctx context.Context) int {
 	if p.State != nil {
 		return int(p.State.Partitions.ValueInt32())
 	}
-	return len(p.run.Kafka.DescribeTopics(ctx, []string{p.Topic})[0].Partitions)
+	return len(p.describeTopic(ctx).Partitions)
 }

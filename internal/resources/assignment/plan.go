@@ -186,6 +186,7 @@ func (p *operation) review(ctx context.Context, before, wanted placement.Assignm
 	s, err := readConfirmed(ctx, p.kafka, p.Topic, before)
 	switch {
 	case errors.Is(err, kafkaapi.ErrUnknownTopic):
+		p.warnOfMissingTopic()
 		return // there is nothing to check yet
 	case (err == nil || s.isUnlisted(err)) && p.clusterAssigns(s):
 		p.planCount(ctx, s)
@@ -209,6 +210,22 @@ func (p *operation) review(ctx context.Context, before, wanted placement.Assignm
 		return
 	}
 	p.check(ctx, s, wanted, before, showAll)
+}
+
+// warnOfMissingTopic warns for a new resource. A refresh removes any other one from the state.
+func (p *operation) warnOfMissingTopic() {
+	if p.State == nil {
+		p.diags.Append(p.run.WarnMissingTopic(p.Topic)...)
+	}
+}
+
+// describeTopic reads the topic for a plan that has unknown values, and so no review. It warns if the topic is missing.
+func (p *operation) describeTopic(ctx context.Context) kafkaapi.TopicDescription {
+	topic := p.kafka.DescribeTopics(ctx, []string{p.Topic})[0]
+	if errors.Is(topic.Err, kafkaapi.ErrUnknownTopic) {
+		p.warnOfMissingTopic()
+	}
+	return topic
 }
 
 // check adds the errors and warnings about a planned change.

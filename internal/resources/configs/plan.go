@@ -218,6 +218,7 @@ func (o *operation) checkCreate(ctx context.Context) {
 	o.current = &current
 	switch {
 	case isMissing(current.Err): // another resource may create the topic in the same apply
+		o.diags.Append(o.Run.WarnMissingTopic(o.Entity.Name)...)
 		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
 		o.validateAbsentTopic(ctx)
 	case current.Err != nil:

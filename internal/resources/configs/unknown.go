@@ -52,6 +52,7 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 
 	current := o.readBeforeCreate(ctx)
 	if isMissing(current.Err) {
+		o.diags.Append(o.Run.WarnMissingTopic(o.Entity.Name)...)
 		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
 		return
 	}
