@@ -42,6 +42,12 @@ func (p *Part) PlanCreate(ctx context.Context, r Request) (Values, diag.Diagnost
 	default:
 		o.inspectIncompleteCreate(ctx)
 	}
+
+	var present map[string]string
+	if o.current != nil {
+		present = o.current.OwnValues()
+	}
+	o.diags.Append(p.WarnRetentionUnit(r, present)...)
 	return plannedValues(r.Config), o.diags
 }
 
@@ -68,6 +74,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	if r.Config.mapsKnown() {
 		o.warnResetDespiteEntry()
 	}
+	o.diags.Append(p.WarnRetentionUnit(r, o.prior.Values())...)
 	if o.Run.Kafka == nil {
 		o.inspectOffline(ctx, append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
 	}

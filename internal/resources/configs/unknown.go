@@ -51,6 +51,7 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context) {
 	}
 
 	current := o.readBeforeCreate(ctx)
+	o.current = &current
 	if isMissing(current.Err) {
 		o.diags.Append(o.Run.WarnMissingTopic(o.Entity.Name)...)
 		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
@@ -107,7 +108,7 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 // planUnknownEntity applies fail_on_risks to configs of a topic or a broker whose name is not known until the apply.
 func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
 	p.recordBrokerEdit(ctx, r, r.Config.desired().Keys())
-	diags := p.warnUnlistedResets(r.Config)
+	diags := append(p.warnUnlistedResets(r.Config), p.WarnRetentionUnit(r, nil)...)
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
 	if !hasRisks(r.Entity) && !isBroker {
 		return diags
