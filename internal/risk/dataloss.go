@@ -176,7 +176,7 @@ func (c cause) firstKept(p Partition) int64 {
 }
 
 // firstWithinSize returns the offset from which the records of a partition fit into the limit, if they are equally
-// large. Kafka never deletes more, because it keeps a segment if the log would be below the limit without it.
+// large. Kafka never deletes more bytes, because it keeps a segment if the log would be below the limit without it.
 func (r reach) firstWithinSize(p Partition) int64 {
 	count, size := float64(p.End-p.Start), float64(p.Bytes)
 	if p.Bytes < 0 && r.batchBytes <= 0 {
@@ -275,13 +275,14 @@ func (l Loss) counted(records Records) []Finding {
 	if slices.ContainsFunc(l.causes, isPartial) {
 		verb = "may"
 	}
-	text := fmt.Sprintf("%sKafka deletes %s.", l.causesBefore(), lost.amount())
+	estimate := l.lineOfEstimate(records)
+	text := fmt.Sprintf("%sKafka deletes %s.%s", l.causesBefore(), lost.amount(), linesOfLags(lags)+estimate)
 
 	if isUnread(lags) {
 		if !slices.ContainsFunc(lags, lag.isCertain) {
 			verb = "may"
 		}
-		return []Finding{l.harm(UnreadDataLoss, verb, text+linesOfLags(lags))}
+		return []Finding{l.harm(UnreadDataLoss, verb, text)}
 	}
 
 	if soon := l.lagsSoon(records); isUnread(soon) {
@@ -290,12 +291,12 @@ func (l Loss) counted(records Records) []Finding {
 			now = lost.amount()
 		}
 		return []Finding{l.harm(UnreadDataLoss, "may", fmt.Sprintf("%sKafka deletes %s now, and %s within %s.%s", l.causesBefore(), now,
-			records.only(l.firstKeptSoon).amount(), display.Duration(lookAhead.Milliseconds()), linesOfLags(soon)))}
+			records.only(l.firstKeptSoon).amount(), display.Duration(lookAhead.Milliseconds()), linesOfLags(soon)+estimate))}
 	}
 
 	switch {
 	case lost.Count() > 0:
-		return []Finding{l.harm(DataLoss, verb, text+linesOfLags(lags))}
+		return []Finding{l.harm(DataLoss, verb, text)}
 	case l.startsCompaction(records):
 		return []Finding{l.harm(DataLoss, "may", fmt.Sprintf("%sThe topic has %s. %s only delays their compaction: "+
 			"Kafka rejects records without a key at once.", l.causesBefore(), records.amount(), minCompactionLag))}
@@ -305,6 +306,15 @@ func (l Loss) counted(records Records) []Finding {
 	default:
 		return l.later(fmt.Sprintf("topic %q", l.Topic), records)
 	}
+}
+
+// lineOfEstimate returns a line if a size limit deletes records, because firstWithinSize can count too few.
+func (l Loss) lineOfEstimate(records Records) string {
+	if !slices.ContainsFunc(l.causes, func(c cause) bool { return c.reach.by == bySize && records.only(c.firstKept).Count() > 0 }) {
+		return ""
+	}
+	return "\nThe count for a size limit is an estimate. If the older records are smaller, Kafka can delete more, " +
+		"so a group that is behind can lose records too."
 }
 
 // harm returns a finding whose summary has the verb "will" or "may".

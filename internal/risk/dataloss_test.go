@@ -198,6 +198,33 @@ func TestSizeLimitCountsItsShare(t *testing.T) {
 	expectLoss(t, findings(1450), UnreadDataLoss, "may be deleted", "has not read 100 of them")
 }
 
+func TestOnlyTheCountOfASizeLimitIsAnEstimate(t *testing.T) {
+	for name, c := range map[string]struct {
+		set        Values
+		committed  int64
+		risk       Name
+		isEstimate bool
+	}{
+		"read":                  {Values{retentionBytes: "500"}, 6, DataLoss, true},
+		"unread":                {Values{retentionBytes: "500"}, 1, UnreadDataLoss, true},
+		"unread within an hour": {Values{retentionBytes: "500", retentionMs: day}, 6, UnreadDataLoss, true},
+		"age":                   {Values{retentionMs: day}, 10, DataLoss, false},
+		"age, and a large size": {Values{retentionBytes: "1000", retentionMs: day}, 10, DataLoss, false},
+	} {
+		got := lossOf(nil, c.set).Findings(Records{
+			Partitions: []Partition{{Kept: 3, KeptSoon: 8, End: 10, Bytes: 1000}},
+			Groups:     []Group{{Name: "billing", Committed: map[int32]int64{0: c.committed}}},
+		})
+
+		expectLoss(t, got, c.risk)
+		for _, text := range []string{"estimate", "a group that is behind"} {
+			if strings.Contains(got[0].Detail, text) != c.isEstimate {
+				t.Errorf("%s: %v", name, got)
+			}
+		}
+	}
+}
+
 func TestSizesIncludeTieredStorage(t *testing.T) {
 	const mebibyte = 1 << 20
 	tiered := Values{remoteStorage: "true", maxMessageBytes: "1048576"}
