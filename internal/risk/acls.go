@@ -264,6 +264,7 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 
 // firstClusterACLRemedy has an order, because any ACL on the cluster takes the right to create the next one.
 const firstClusterACLRemedy = " The brokers must be super users, or this ACL stops them in any order. " +
+	"With KRaft, check super.users on the controllers as well, and include the principal of the controller listener. " +
 	"Unless a super user applies, first create the ACL that allows Alter on the cluster to the principal that applies, " +
 	"and give all other ACLs a depends_on for it. Otherwise only a super user can change ACLs afterwards. " +
 	seeOpenClusters

@@ -19,7 +19,7 @@ func TestFirstACLOnTheClusterNamesTheOrder(t *testing.T) {
 		}
 		for text, isOfCluster := range map[string]bool{
 			"brokers must be super users": true, "Unless a super user applies": true, "Alter on the cluster": true, "depends_on": true,
-			"at the same time": false,
+			"controllers": true, "controller listener": true, "at the same time": false,
 		} {
 			if strings.Contains(cluster.Detail, text) != isOfCluster || strings.Contains(topic.Detail, text) == isOfCluster {
 				t.Errorf("%q is in the wrong one of %q and %q", text, cluster.Detail, topic.Detail)
