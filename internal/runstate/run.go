@@ -112,6 +112,16 @@ func (r *Run) WarnInPlan(summary, detail string) diag.Diagnostics {
 	return diag.Diagnostics{diag.NewWarningDiagnostic(summary, detail)}
 }
 
+// WarnMissingTopic warns that the topic of a new resource does not exist, unless an earlier resource of the plan creates
+// it. The summary has no name, so that Terraform folds many into one.
+func (r *Run) WarnMissingTopic(name string) diag.Diagnostics {
+	if r.Plan().Topics.creates(name) {
+		return nil
+	}
+	return r.WarnInPlan("Topic does not exist", fmt.Sprintf("The topic %q does not exist, so the apply fails unless something creates it first. "+
+		"Check its name. If another resource creates the topic, this one needs a reference to it or a depends_on.", name))
+}
+
 // NotValidated returns the warning for an error of IsNotValidated. first is the object whose change the brokers did
 // not check. A missing permission is WarnReadOnly, and another reason is given once for each kind of object.
 func (r *Run) NotValidated(kind string, first fmt.Stringer, err error) diag.Diagnostics {

@@ -2,12 +2,7 @@
 
 package runstate
 
-import (
-	"fmt"
-	"sync"
-
-	"github.com/hashicorp/terraform-plugin-framework/diag"
-)
+import "sync"
 
 // PlannedTopics has the topics that the kafka_topic resources of one plan have, give up and create.
 type PlannedTopics struct {
@@ -95,14 +90,4 @@ func (p *PlannedTopics) creates(name string) bool {
 	defer p.mu.Unlock()
 
 	return p.topic(name).isNew
-}
-
-// WarnMissingTopic warns that the topic of a new resource does not exist, unless an earlier resource of the plan creates
-// it. The summary has no name, so that Terraform folds many into one.
-func (r *Run) WarnMissingTopic(name string) diag.Diagnostics {
-	if r.Plan().Topics.creates(name) {
-		return nil
-	}
-	return r.WarnInPlan("Topic does not exist", fmt.Sprintf("The topic %q does not exist, so the apply fails unless something creates it first. "+
-		"Check its name. If another resource creates the topic, this one needs a reference to it or a depends_on.", name))
 }
