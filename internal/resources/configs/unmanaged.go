@@ -41,9 +41,9 @@ func (o *operation) warnResetDespiteEntry() {
 	}
 
 	if len(reset) > 0 {
-		o.diags.Append(o.Run.WarnInPlan(fmt.Sprintf("Configs of %s will be reset despite unmanaged_keys", o.Entity),
+		o.diags.AddWarning(fmt.Sprintf("Configs of %s will be reset despite unmanaged_keys", o.Entity),
 			fmt.Sprintf("These configs were declared before, so the apply resets them although unmanaged_keys matches them: %s. "+
-				"A hidden value, such as a password, cannot be read back. To keep them, do not apply this plan, "+
-				`and follow "Hand a config over to another tool" in the guide "How configs are managed".`, display.AllNames(reset)))...)
+				"A hidden value, such as a password, cannot be read back. To keep them, "+
+				`follow "Hand a config over to another tool" in the guide "How configs are managed" before you apply.`, display.AllNames(reset)))
 	}
 }
