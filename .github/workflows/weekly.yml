@@ -46,3 +46,38 @@ jobs:
         env:
           SEED: ${{ github.run_number }}000 # other random tests each week
           TESTBED_KAFKA_VERSION: ${{ matrix.kafka }}
+
+  # A vulnerability can become known while nothing changes here.
+  vulnerabilities:
+    name: Known vulnerabilities
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
+        with:
+          go-version: ${{ env.GO_VERSION }}
+          check-latest: true # as in releases: later patch releases fix vulnerabilities of the standard library
+          cache-dependency-path: "**/go.sum"
+      # Not `make vuln`: here the database is in reach, and not reaching it is a failure.
+      - run: go tool -modfile=tools/govulncheck/go.mod govulncheck ./...
+
+  # Only the two newest major releases of Go get security fixes, and oldstable is the older one.
+  supported-go:
+    name: Supported Go
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
+        with:
+          go-version: oldstable
+          cache: false
+      - run: |
+          oldest=$(go env GOVERSION | cut -d. -f2)
+          pinned=$(cut -d. -f2 <<< "$GO_VERSION")
+          [ "$pinned" -ge "$oldest" ] || {
+            echo "::error::Go $GO_VERSION no longer gets security fixes. Raise it in all files of .github/workflows."
+            exit 1
+          }
