@@ -300,7 +300,7 @@ func (e *export) admitToFiles(ctx context.Context, k kind, l listed) bool {
 	return true
 }
 
-// warnOfMinimum names the cluster default's min.insync.replicas that the export leaves out. Kafka sets 1 itself.
+// warnOfMinimum names the cluster default's min.insync.replicas that the export leaves out. Kafka sets 1 by default.
 func (e *export) warnOfMinimum(value string, err error) {
 	const remedy = `To manage it, see "Import" on the page of kafka_broker_config.`
 

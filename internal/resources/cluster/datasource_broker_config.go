@@ -85,7 +85,7 @@ func brokerConfigAttributes() map[string]schema.Attribute {
 		},
 		"read_only": schema.BoolAttribute{
 			Computed:            true,
-			MarkdownDescription: "Whether a change needs a restart of the broker.",
+			MarkdownDescription: readOnlyDescription,
 		},
 		"sensitive": schema.BoolAttribute{
 			Computed:            true,

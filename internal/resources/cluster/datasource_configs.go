@@ -134,7 +134,7 @@ func entryAttributes() map[string]schema.Attribute {
 			Computed: true, MarkdownDescription: "Type of the value: `boolean`, `string`, `int`, `short`, `long`, `double`, `list`, `class`, `password` or `unknown`. It is `unknown` before Kafka 2.6.",
 		},
 		"sensitive":     schema.BoolAttribute{Computed: true, MarkdownDescription: "Whether the value is secret. Brokers do not return such values."},
-		"read_only":     schema.BoolAttribute{Computed: true, MarkdownDescription: "Whether Kafka marks the config as one that cannot be changed while the broker runs."},
+		"read_only":     schema.BoolAttribute{Computed: true, MarkdownDescription: readOnlyDescription},
 		"documentation": schema.StringAttribute{Computed: true, MarkdownDescription: "Kafka's description of the config. It is null before Kafka 2.6."},
 		"synonyms": schema.ListNestedAttribute{
 			Computed: true, MarkdownDescription: "All values that are set for this config, including the default, in order of precedence. Kafka uses the first one.",
@@ -199,3 +199,5 @@ var typeNames = map[kafkaapi.ValueType]string{
 	kafkaapi.TypeBoolean: "boolean", kafkaapi.TypeString: "string", kafkaapi.TypeInt: "int", kafkaapi.TypeShort: "short",
 	kafkaapi.TypeLong: "long", kafkaapi.TypeDouble: "double", kafkaapi.TypeList: "list", kafkaapi.TypeClass: "class", kafkaapi.TypePassword: "password",
 }
+
+const readOnlyDescription = "Whether Kafka marks the config as read-only. The flag is wrong for some broker configs, so do not rely on it."
