@@ -62,9 +62,11 @@ func (b bench) fill(topic string, partitions int) {
 	}
 }
 
+// fillPartition writes each record as a batch of its own, so that timing does not change the size. Small partitions move first.
 func (b bench) fillPartition(topic string, p int32) {
 	b.t.Helper()
-	client, err := b.cluster.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()))
+	client, err := b.cluster.NewClient(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RequiredAcks(kgo.AllISRAcks()),
+		kgo.ProducerBatchMaxBytes(150_000), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	if err != nil {
 		b.t.Fatal(err)
 	}
