@@ -24,11 +24,13 @@ func TestOutageOfNewAndExistingTopics(t *testing.T) {
 
 	plans := func(key string, value any) []*acctest.Plan {
 		declared := values{key: value}
+		creating := b.Walk()
+		creating.Plan(b.Resource(kafkaTopic), values{"name": b.topic + "-new"}).Diagnostics.NoErrors(t)
 		return []*acctest.Plan{
 			b.Plan(r, config.With("config", declared)),
 			b.Plan(b.Resource(kafkaTopic), config.With("config", declared).With("name", b.topic+"-new")),
 			b.Plan(b.Resource("kafka_topic_config"), values{"topic": b.topic, "config": declared}),
-			b.Plan(b.Resource("kafka_topic_config"), values{"topic": b.topic + "-new", "config": declared}),
+			creating.Plan(b.Resource("kafka_topic_config"), values{"topic": b.topic + "-new", "config": declared}),
 		}
 	}
 

@@ -71,10 +71,10 @@ func TestErrorNamesAnAbsentTopic(t *testing.T) {
 	b.cluster.DeleteTopic(t, topic)
 	p := b.tf.Plan(r, explicit(topic, lists{{2}}))
 	planned(t, p, acctest.Create, lists{{2}})
-	p.Diagnostics.None(t)
+	mentions(t, p.Diagnostics.OneWarning(t), topic, "does not exist")
 	mentions(t, b.tf.ApplyPlan(p).One(t), topic, "does not exist", "or create it")
 	computedPlan := b.tf.Plan(r, computed(topic, 2, 1))
-	computedPlan.Diagnostics.None(t)
+	mentions(t, computedPlan.Diagnostics.OneWarning(t), topic, "does not exist")
 	b.tf.BeforeIdentity = false
 	mentions(t, b.tf.Walk().Import(b.tf.Resource(typeName), topic).One(t), topic, "does not exist")
 	mentions(t, b.tf.Walk().Import(b.tf.Resource(typeName), "a/b").One(t), "a/b", "name of the topic")

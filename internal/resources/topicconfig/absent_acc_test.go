@@ -18,7 +18,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// Planning configs for a topic that does not exist causes no warning. The apply fails and says that
+// Planning configs for a topic that does not exist causes a warning. The apply fails and says that
 // the topic is missing, unless another resource creates the topic first.
 func TestAccTopicConfig_absentTopic(t *testing.T) {
 	t.Parallel()
@@ -29,9 +29,9 @@ func TestAccTopicConfig_absentTopic(t *testing.T) {
 	block := cli.ProviderBlock(cluster.BootstrapServers())
 	w.Write("main.tf", block+resourceBlock("absent", topic, declared))
 
-	planned := w.Run("plan", "-detailed-exitcode").Exits(cli.Changes).Says("Plan: 1 to add, 0 to change, 0 to destroy")
-	if n := strings.Count(planned.Stdout+planned.Stderr, "Warning: "); n != 1 { // Terraform's own warning about the development override
-		t.Errorf("The plan has %d warnings, expected 1:\n%s", n, planned.Stdout)
+	planned := w.Run("plan", "-detailed-exitcode").Exits(cli.Changes).Says("Plan: 1 to add, 0 to change, 0 to destroy", "Warning: Topic does not exist")
+	if n := strings.Count(planned.Stdout+planned.Stderr, "Warning: "); n != 2 { // with Terraform's own about the development override
+		t.Errorf("The plan has %d warnings, expected 2:\n%s", n, planned.Stdout)
 	}
 	w.Run("apply", "-auto-approve").Exits(cli.Failed).Says(
 		fmt.Sprintf("Error: Cannot create the configs of topic %q with kafka_topic_config.absent", topic),

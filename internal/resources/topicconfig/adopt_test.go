@@ -93,7 +93,8 @@ func TestDeletedTopicIsPlannedAsCreate(t *testing.T) {
 			b.tf.Apply(b.resource, config)
 			b.cluster.DeleteTopic(t, b.topic)
 			p := b.tf.Plan(b.resource, config)
-			planned(t, p, acctest.Create, configs{"retention.ms": "3600000"})
+			plans(t, p, acctest.Create, configs{"retention.ms": "3600000"})
+			expectMissing(t, p.Diagnostics, b.topic)
 			if b.resource.Exists() {
 				t.Error("State still has the resource")
 			}
@@ -126,7 +127,7 @@ func TestUpdateOfADeletedTopicSaysThatItIsMissing(t *testing.T) {
 	b.tf.Walk().Plan(again, nil).Diagnostics.None(t)
 }
 
-// A topic that does not exist yet is planned without an error or a warning. If the topic exists at
+// A topic that does not exist yet is planned with a warning and no error. If the topic exists at
 // apply, the apply succeeds, even if not every broker knows the topic yet.
 func TestTopicCreatedInTheSameApplyIsFound(t *testing.T) {
 	t.Parallel()
@@ -138,7 +139,8 @@ func TestTopicCreatedInTheSameApplyIsFound(t *testing.T) {
 		resource := tf.Resource(typeName)
 		config := declare(topic, configs{"segment.ms": "3600000"})
 		p := tf.Plan(resource, config)
-		planned(t, p, acctest.Create, configs{"segment.ms": "3600000"})
+		plans(t, p, acctest.Create, configs{"segment.ms": "3600000"})
+		expectMissing(t, p.Diagnostics, topic)
 		// The method of the test bed would wait until every broker knows the topic.
 		if _, err := admin.CreateTopic(t.Context(), 1, 1, nil, topic); err != nil {
 			t.Fatal(err)
@@ -166,7 +168,7 @@ func TestInvalidConfigOfAnAbsentTopicIsAnErrorOfThePlan(t *testing.T) {
 			if got != want {
 				t.Errorf("%s\nwant %s", got, want)
 			}
-			tf.Plan(tf.Resource(typeName), declare(topic, configs{"retention.ms": "3600000"})).Diagnostics.None(t)
+			expectMissing(t, tf.Plan(tf.Resource(typeName), declare(topic, configs{"retention.ms": "3600000"})).Diagnostics, topic)
 			topics, err := cluster.Admin(t).ListTopics(t.Context())
 			if err != nil || topics.Has(topic) || len(rec.Writes()) > 0 {
 				t.Errorf("The plan created the topic: %v\n%s", err, rec)
