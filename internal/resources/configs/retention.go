@@ -31,5 +31,5 @@ func (p *Part) WarnRetentionUnit(r Request, present map[string]string) diag.Diag
 		object = "this resource"
 	}
 	return p.Run.WarnInPlan("Retention may have the wrong unit", fmt.Sprintf("The planned %s of %s is less than an hour, because its unit is "+
-		"milliseconds. Kafka can delete records after that time. If you meant days, hours or seconds, convert the value to milliseconds.", key, object))
+		"milliseconds. Kafka can delete records soon after they are written. If you meant days, hours or seconds, convert the value to milliseconds.", key, object))
 }

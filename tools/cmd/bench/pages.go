@@ -47,7 +47,7 @@ func writePart(root, name, text string) error {
 func headline(figures []figure) string {
 	plan, apply := figures[len(figures)-2], figures[len(figures)-1]
 	return fmt.Sprintf("With the configs of %s on %d cores and %d ms of latency, a plan without changes takes %.0f s.\n"+
-		"An apply that changes all of them takes %.0f s. Terraform itself needs %.0f s for that, measured with a provider that sends nothing to Kafka.\n\n",
+		"An apply that changes all of them takes %.0f s, and %.0f s with an empty provider that has the same resources and sends nothing to Kafka.\n\n",
 		display.Count(plan.course.size, "topic"), runtime.NumCPU(), plan.course.latency.Milliseconds(),
 		plan.ours.Seconds, apply.ours.Seconds, apply.baseline.Seconds)
 }
