@@ -314,7 +314,7 @@ func (l Loss) lineOfEstimate(records Records) string {
 		return ""
 	}
 	return "\nThe count for a size limit is an estimate. If the older records are smaller, Kafka can delete more, " +
-		"so a group that is behind can lose records too."
+		"so a group that is behind can also lose records that are not counted here."
 }
 
 // harm returns a finding whose summary has the verb "will" or "may".
