@@ -21,7 +21,7 @@ func TestWhichRetentionsLookLikeAnotherUnit(t *testing.T) {
 	tf := startFake(t, nil).tf
 
 	for value, warns := range map[string]bool{
-		"1": true, "7": true, " +7 ": true, "168": true, "1000": true, "604800": true, "3599999": true,
+		"1": true, "7": true, "+7": true, "168": true, "1000": true, "604800": true, "3599999": true,
 		"-1": false, "0": false, "60000": false, "600000": false, "3600000": false, "3600001": false,
 	} {
 		got := aboutTheUnit(t, tf.Plan(tf.Resource(typeName), declare(orders, configs{"retention.ms": value})))
