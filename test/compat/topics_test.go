@@ -219,7 +219,7 @@ func topicMade(h *harness) {
 	name := testbed.UniqueName(h)
 	r, config := h.Resource(topicType), ofTopic(name, configs{"retention.ms": "86400000"})
 	p := h.Plan(r, config)
-	p.Diagnostics.None(h)
+	p.Diagnostics.OneWarning(h).Expect(h, name, "does not exist")
 	bad := h.Plan(h.Resource(topicType), ofTopic(name, configs{"retention.ms": "sixty"})).Diagnostics.One(h)
 	bad.Expect(h, "Invalid value sixty for configuration retention.ms")
 	mistyped := h.Plan(h.Resource(topicType), ofTopic(name, configs{"retention.mss": "1"})).Diagnostics.One(h)
@@ -233,7 +233,7 @@ func topicMade(h *harness) {
 // missing topic.
 func (h *harness) counts() (partitions int32, replicas int16) {
 	h.Helper()
-	h.Plan(h.Resource(topicType), ofTopic(testbed.UniqueName(h), configs{"retention.ms": "86400000"})).Diagnostics.None(h)
+	h.Plan(h.Resource(topicType), ofTopic(testbed.UniqueName(h), configs{"retention.ms": "86400000"})).Diagnostics.OneWarning(h).Expect(h, "does not exist")
 	validations := h.Requests.Validations()
 	if len(validations) == 0 {
 		h.Fatalf("No validation was sent:\n%s", h.Requests)
@@ -257,7 +257,7 @@ func topicCountsWrittenOut(h *harness) {
 func topicAbsent(h *harness) {
 	name := testbed.UniqueName(h)
 	p := h.Plan(h.Resource(topicType), ofTopic(name, configs{"retention.ms": "86400000"}))
-	p.Diagnostics.None(h)
+	p.Diagnostics.OneWarning(h).Expect(h, name, "does not exist")
 	h.ApplyPlan(p).One(h).Expect(h, name, "does not exist")
 }
 
