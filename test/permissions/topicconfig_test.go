@@ -77,7 +77,8 @@ func TestTopicConfigOfAbsentTopic(t *testing.T) {
 		t.Error("The topic is gone and its configs are still in state")
 	}
 	p := w.Plan(r, ofTopic(topic, configs{"flush.ms": "1000"}))
-	p.Diagnostics.OneWarning(t).Expect(t, "did not validate", onTopic("CREATE", topic), mayValidate)
+	p.Diagnostics[:1].OneWarning(t).Expect(t, topic, "does not exist")
+	p.Diagnostics[1:].OneWarning(t).Expect(t, "did not validate", onTopic("CREATE", topic), mayValidate)
 	if p.Action != acctest.Create {
 		t.Errorf("The plan is a %s", p.Action)
 	}
