@@ -5,8 +5,9 @@
 //
 //	part.go           Part, and Rules: the differences between topics, brokers and others
 //	attributes.go     the attributes, their schema and validation
-//	plan.go           the planned change: warnings about it, and its validation by brokers
-//	unmanaged.go      which unmanaged configs an update keeps, and which it resets
+//	plan.go           the planned change, and its validation by brokers
+//	warnings.go       names the values that a change resets or overwrites
+//	unmanaged.go      which unmanaged configs an update keeps
 //	retention.go      warns about a retention that may have the wrong unit
 //	standin.go        validates a topic under another name, for a principal that may not write
 //	described.go      checks a change that brokers did not validate against their descriptions

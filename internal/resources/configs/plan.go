@@ -17,7 +17,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -204,14 +203,6 @@ func (o *operation) updateChange() configset.Change {
 	return change
 }
 
-// warnNotResettable names keys that are not declared any more and stay nevertheless.
-func (o *operation) warnNotResettable(desired configset.Desired) {
-	if keys := o.prior.CannotReset(desired, o.unmanaged); len(keys) > 0 {
-		o.diags.AddWarning(fmt.Sprintf("Some configs of %s cannot be reset", o.Entity),
-			fmt.Sprintf("Kafka manages %s itself. It keeps its current value, and Terraform no longer manages it.", strings.Join(keys, ", ")))
-	}
-}
-
 // readBeforeCreate returns the configs that a create finds. A plan of many creates reads as a refresh of many does, and
 // Create reads again. A topic counts as missing only if no live broker knows it.
 func (o *operation) readBeforeCreate(ctx context.Context) kafkaapi.EntityConfigs {
@@ -265,59 +256,6 @@ func (o *operation) validateAbsentTopic(ctx context.Context) {
 		tflog.Debug(ctx, "the configs of a topic that does not exist yet were not checked", map[string]any{"topic": o.Entity.Name})
 	}
 	o.diags.Append(WarnDropped(o.Entity.Name, declared, validated.Configs)...)
-}
-
-// undeclaredOfUpdate returns the resets that need more than a line in the diff: all after an import, and those of hidden
-// values that the resource has not applied.
-func (o *operation) undeclaredOfUpdate() []configset.Entry {
-	var undeclared []configset.Entry
-	for _, key := range without(o.updateChange().Delete, o.remembered.Declared) {
-		switch isHidden := slices.Contains(o.prior.SensitiveKeys, key); {
-		case isHidden && !o.Config.ignoresWriteOnly():
-			undeclared = append(undeclared, configset.Entry{Name: key, Hidden: true})
-		case !isHidden && o.remembered.Unapplied:
-			undeclared = append(undeclared, configset.Entry{Name: key})
-		}
-	}
-	return undeclared
-}
-
-// warnUndeclared names the undeclared configs that apply resets. A create names each once, so that its apply adds only
-// those that were set after the plan. An update leaves the values to its diff, which hides those that are marked sensitive.
-func (o *operation) warnUndeclared(undeclared []configset.Entry) {
-	var lines []string
-	var caution string
-	for _, entry := range undeclared {
-		if o.doing == creating && !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
-			continue
-		}
-		if o.doing == creating || entry.Hidden {
-			lines = append(lines, entryLine(entry))
-		} else {
-			lines = append(lines, "  "+display.Name(entry.Name))
-		}
-		if entry.Hidden {
-			caution = " A hidden value cannot be read back, so you can restore it only from your own copy."
-		}
-	}
-	switch list := strings.Join(lines, "\n"); {
-	case list == "":
-	case o.planning:
-		o.diags.AddWarning(fmt.Sprintf("Undeclared configs of %s will be reset", o.Entity),
-			"These configs are set and not declared, so apply resets them to their inherited values:\n\n"+list+
-				"\n\nDeclare them to keep them, or name them in unmanaged_keys to leave them alone."+caution)
-	default:
-		o.diags.AddWarning(fmt.Sprintf("More undeclared configs of %s were reset", o.Entity),
-			"These configs were set after the plan. Apply reset them to their inherited values:\n\n"+list)
-	}
-}
-
-// entryLine returns the line for a config in a list.
-func entryLine(entry configset.Entry) string {
-	if entry.Hidden {
-		return fmt.Sprintf("  %s (the brokers hide its value)", display.Name(entry.Name))
-	}
-	return fmt.Sprintf("  %s = %q", display.Name(entry.Name), entry.Value)
 }
 
 // check warns about the effects of a planned change, and has the brokers validate it. It reports whether the

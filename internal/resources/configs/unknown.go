@@ -120,16 +120,3 @@ func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostic
 		Keys:     append(r.Config.desired().Keys(), r.Config.unknownKeys(r.Entity)...),
 	})...)
 }
-
-// warnUnlistedResets returns the one warning of a plan about all creates whose resets it cannot list. It names no
-// object, so that it is the same in every order.
-func (p *Part) warnUnlistedResets(config Values) diag.Diagnostics {
-	if slices.Contains(p.patterns(config), "*") || !p.Run.Once("resets are not listed") {
-		return nil
-	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic("Plan cannot list the configs that a create resets",
-		"A new resource resets all configs that are set on its object and that it does not declare. For this resource, and maybe for "+
-			"others, the object, the names of the configs or the connection is not known until the apply. If the object exists, "+
-			"a reset can delete records. The apply stops for that if fail_on_risks lists the risk, unless accept_risks has it "+
-			"for the topic or for (unknown). To review the resets, use values that are known at plan.")}
-}

@@ -25,25 +25,3 @@ func (o *operation) warnUnmanaged(planned Values) {
 				"A plan that replaces the resource does not keep them, so apply the update first.", display.AllNames(kept)))
 	}
 }
-
-// warnResetDespiteEntry names the configs that an update resets although unmanaged_keys matches them. A "*" counts only
-// if the update adds it, because it would otherwise match every line that is removed.
-func (o *operation) warnResetDespiteEntry() {
-	entries := o.unmanaged.Patterns
-	added := without(stringsOf(o.Config.UnmanagedKeys.Elements()), stringsOf(o.State.UnmanagedKeys.Elements()))
-	if !slices.Contains(added, "*") {
-		entries = without(entries, []string{"*"})
-	}
-
-	reset := slices.DeleteFunc(o.updateChange().Delete, func(key string) bool { return !entries.Match(key) })
-	if o.Config.ignoresWriteOnly() { // ignoredSecrets lacks its keys while a value is unknown
-		reset = without(reset, without(o.prior.SensitiveKeys, o.State.sensitiveNames()))
-	}
-
-	if len(reset) > 0 {
-		o.diags.AddWarning(fmt.Sprintf("Configs of %s will be reset despite unmanaged_keys", o.Entity),
-			fmt.Sprintf("These configs were declared before, so the apply resets them although unmanaged_keys matches them: %s. "+
-				"A hidden value, such as a password, cannot be read back. To keep them, "+
-				`follow "Hand a config over to another tool" in the guide "How configs are managed" before you apply.`, display.AllNames(reset)))
-	}
-}
