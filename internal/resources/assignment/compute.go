@@ -91,12 +91,14 @@ func (p *Part) checkLimit(ctx context.Context, d declaration, current int) error
 }
 
 // NewTopic returns the partitions and replicas of a topic to create. Kafka chooses the brokers unless the
-// configuration restricts them, or one is down. While a value that decides on replicas is unknown, it has only the name.
+// configuration restricts them, or one is down. While a value that decides on replicas is unknown, it has only the
+// name and the known counts.
 func (p *Part) NewTopic(ctx context.Context, topic string, config Fields) (kafkaapi.NewTopic, error) {
 	t := kafkaapi.NewTopic{Name: topic}
 	d, known, diags := config.declaration(ctx)
 	if !known || diags.HasError() {
-		return t, nil
+		t.Partitions, t.ReplicationFactor = config.Partitions.ValueInt32(), int16(max(config.ReplicationFactor.ValueInt32(), 0))
+		return t, p.checkLimit(ctx, declaration{partitions: int(t.Partitions)}, 0)
 	}
 	if d.assignment != nil {
 		t.Assignment = d.assignment

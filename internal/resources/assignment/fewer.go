@@ -5,9 +5,6 @@ package assignment
 import (
 	"context"
 	"fmt"
-	"strconv"
-
-	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -77,14 +74,7 @@ func (p *operation) reportUnknownLastReplica(ctx context.Context) {
 		return
 	}
 
-	lists := p.Config.Assignment.Elements()
-	wanted := func(partition int) int {
-		if list, isList := lists[strconv.Itoa(partition)].(types.List); isList && !list.IsUnknown() {
-			return len(list.Elements())
-		}
-		return int(p.Config.ReplicationFactor.ValueInt32())
-	}
-	if len(lists) == 0 && wanted(0) != 1 {
+	if len(p.Config.Assignment.Elements()) == 0 && p.Config.ReplicaCount(0) != 1 {
 		return
 	}
 
@@ -92,5 +82,5 @@ func (p *operation) reportUnknownLastReplica(ctx context.Context) {
 	for _, partition := range p.describeTopic(ctx).Partitions {
 		held = append(held, partition.Replicas)
 	}
-	p.reportLastReplica(ctx, held, wanted)
+	p.reportLastReplica(ctx, held, p.Config.ReplicaCount)
 }

@@ -163,6 +163,14 @@ func (f Fields) PartitionCount() int32 {
 	return f.Partitions.ValueInt32()
 }
 
+// ReplicaCount returns the declared number of replicas of a partition, 0 if there is none or it is unknown.
+func (f Fields) ReplicaCount(partition int) int {
+	if list, isList := f.Assignment.Elements()[strconv.Itoa(partition)].(types.List); isList && !list.IsUnknown() {
+		return len(list.Elements())
+	}
+	return max(int(f.ReplicationFactor.ValueInt32()), 0)
+}
+
 const letProviderChoose = "Remove assignment to let the provider choose the brokers, or make the two agree."
 
 // Validate returns the errors of a configuration that do not depend on the cluster.
@@ -172,7 +180,7 @@ func (f Fields) Validate() diag.Diagnostics {
 	}
 	lists := f.Assignment.Elements()
 	diags := checkLists(lists)
-	if !f.Placement.IsNull() {
+	if !f.Placement.IsNull() && !f.Placement.IsUnknown() {
 		diags.AddAttributeError(path.Root(attrAssignment), "assignment conflicts with placement",
 			"assignment lists the brokers of each partition, and placement lets the provider choose them. Remove one of the two.")
 	}
@@ -269,7 +277,7 @@ type declaration struct {
 // declaration reads a configuration. known is false while a value that decides on replicas is
 // unknown.
 func (f Fields) declaration(ctx context.Context) (d declaration, known bool, diags diag.Diagnostics) {
-	if f.firstUnknown(ctx) != "" {
+	if !f.IsKnown(ctx) {
 		return d, false, nil
 	}
 	d.assignment = assignmentOf(f.Assignment)
@@ -288,6 +296,9 @@ func (f Fields) declaration(ctx context.Context) (d declaration, known bool, dia
 	d.racks = placement.RackMode(p.Racks.ValueString())
 	return d, true, diags
 }
+
+// IsKnown reports whether all values that decide on replicas are known.
+func (f Fields) IsKnown(ctx context.Context) bool { return f.firstUnknown(ctx) == "" }
 
 // firstUnknown returns the name of an attribute that decides on replicas and has an unknown part, or "".
 func (f Fields) firstUnknown(ctx context.Context) string {

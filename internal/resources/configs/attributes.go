@@ -100,7 +100,8 @@ func sensitiveAttributes(noun string) map[string]schema.Attribute {
 			MarkdownDescription: "Like `config`, for values that must not be in the state. To keep them out of a saved plan, take them from an " +
 				"ephemeral variable or resource. The provider writes them when you change " +
 				"`" + attrVersion + "`, when one of them is missing on the " + noun + ", or when you move a config here from " +
-				"another map. Terraform cannot detect other changes of the values.",
+				"another map. Terraform cannot detect other changes of the values. A null value resets the config, even with the same " +
+				"version, so give its variable no default.",
 		}, attrVersion: schema.Int64Attribute{
 			Optional:            true,
 			Validators:          []validator.Int64{int64validator.AlsoRequires(path.MatchRoot(attrWriteOnly))},
@@ -122,7 +123,7 @@ func (v Values) Validate() diag.Diagnostics {
 		of   types.Map
 	}{{attrConfig, v.Config}, {attrSensitive, v.Sensitive}, {attrWriteOnly, v.WriteOnly}} {
 		for key, value := range m.of.Elements() {
-			if value.IsNull() {
+			if value.IsNull() || value.IsUnknown() { // an unknown one can turn out to be null
 				continue
 			}
 			if first, twice := seen[key]; twice {

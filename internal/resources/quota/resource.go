@@ -220,6 +220,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	if plan.EntityName = config.EntityName; plan.EntityName.IsNull() && !plan.EntityType.IsNull() {
 		plan.EntityName = types.StringValue("")
+		if plan.EntityType.IsUnknown() { // both can turn out to be null
+			plan.EntityName = types.StringUnknown()
+		}
 	}
 	known := shared.Known(ctx, plan.Config)
 	if known && maps.Equal(numbersOf(plan.Config), numbersOf(state.Config)) {

@@ -44,6 +44,9 @@ func (collisionError) Is(target error) bool { return target == kafkaapi.ErrInval
 // Unless it finds an error, it warns. replaced is the name of the topic that it replaces, and reason is the error of the
 // validation.
 func (r *Resource) checkDescribed(ctx context.Context, t declaredTopic, planned kafkaapi.NewTopic, replaced string, reason error) diag.Diagnostics {
+	if !t.Replicas.IsKnown(ctx) {
+		planned.ReplicationFactor = 0 // the apply counts the brokers, so that one that is down now does not fail the plan
+	}
 	brokers, diags := r.checkBrokers(ctx, t.Name, planned)
 	declared, known := t.Configs.Declared()
 	if !known {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
+	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
@@ -27,7 +28,12 @@ import (
 func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced former) (diags diag.Diagnostics) {
 	replaces := compared(replaced.Name) == compared(t.Name)
 	declared, known := t.Configs.Declared()
-	planned, underItsName, err := r.askBrokers(ctx, t, replaces)
+	lacksFactor := t.lacks(ctx, t.Replicas.ReplicationFactor)
+
+	planned, underItsName, err := r.askBrokers(ctx, t, replaces, 0)
+	if lacksFactor && errors.Is(err, kafkaapi.ErrInvalidReplicas) { // too few brokers for the default
+		planned, underItsName, err = r.askBrokers(ctx, t, replaces, 1)
+	}
 	if diagnostics.IsNotValidated(err) {
 		err = cmp.Or(r.run.Kafka.CheckLeaders(ctx, planned), err)
 	}
@@ -67,6 +73,8 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	replicas := max(int(planned.ReplicationFactor), int(t.Replicas.ReplicationFactor.ValueInt32()))
 	if len(planned.Assignment) > 0 {
 		replicas = len(planned.Assignment[0])
+	} else if lacksFactor {
+		replicas = t.Replicas.ReplicaCount(0)
 	}
 	diags.Append(r.warnDefaultFactor(ctx, t, replicas)...)
 
@@ -76,13 +84,14 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 }
 
 // askBrokers returns the topic as brokers would create it, or as it is declared if they do not say. underItsName
-// reports whether they have judged it under its own name.
-func (r *Resource) askBrokers(ctx context.Context, t declaredTopic, replaces bool) (_ kafkaapi.NewTopic, underItsName bool, _ error) {
+// reports whether they have judged it under its own name. A factor other than 0 takes the place of the default.
+func (r *Resource) askBrokers(ctx context.Context, t declaredTopic, replaces bool, factor int16) (_ kafkaapi.NewTopic, underItsName bool, _ error) {
 	name := t.Name
 	if replaces {
 		name = standInName(name)
 	}
 	planned, err := r.replicas.NewTopic(ctx, name, t.Replicas)
+	planned.ReplicationFactor = cmp.Or(planned.ReplicationFactor, factor)
 	if declared, known := t.Configs.Declared(); known {
 		planned.Configs = declared
 	}
@@ -106,6 +115,9 @@ func (r *Resource) askBrokers(ctx context.Context, t declaredTopic, replaces boo
 	}
 	if rejected, ok := errors.AsType[*kafkaapi.Error](err); ok {
 		rejected.Message = strings.ReplaceAll(rejected.Message, name, t.Name)
+	}
+	if t.concernsUnknownCount(ctx, err) {
+		err = errUnknownCount
 	}
 	if denied {
 		planned, err = configs.ValidateNewTopic(ctx, r.run, planned, err)
@@ -146,6 +158,25 @@ func concernsName(err error, name string) bool {
 	}
 	return errors.Is(err, kafkaapi.ErrTopicExists) || errors.Is(err, kafkaapi.ErrInvalidTopic) ||
 		errors.Is(err, kafkaapi.ErrNotAuthorized)
+}
+
+// lacks reports whether an unknown value keeps a count out of the validation. Brokers then judge their default, which
+// the topic may not get.
+func (t declaredTopic) lacks(ctx context.Context, count types.Int32) bool {
+	return count.IsUnknown() || count.ValueInt32() <= 0 && !t.Replicas.Assignment.IsNull() && !t.Replicas.IsKnown(ctx)
+}
+
+var errUnknownCount = fmt.Errorf("%w, because a policy checks a count that is not known until the apply", kafkaapi.ErrNotValidated)
+
+// concernsUnknownCount reports whether the message of a policy names no config, but a count that the validation lacks.
+func (t declaredTopic) concernsUnknownCount(ctx context.Context, err error) bool {
+	rejected, ok := errors.AsType[*kafkaapi.Error](err)
+	if !ok || !errors.Is(err, kafkaapi.ErrPolicyViolation) || rejected.Key != "" {
+		return false
+	}
+	message := strings.ToLower(strings.ReplaceAll(rejected.Message, t.Name, ""))
+	return strings.Contains(message, "partition") && t.lacks(ctx, t.Replicas.Partitions) ||
+		strings.Contains(message, "replica") && t.lacks(ctx, t.Replicas.ReplicationFactor)
 }
 
 // checkCounts returns an error for each declared count that the cluster replaces with its own. A count that is not
