@@ -32,14 +32,8 @@ func (p *Part) PlanCreate(ctx context.Context, r Request) (Values, diag.Diagnost
 	if r.Creates {
 		o.diags.Append(noteSuccessor(ctx, r)...)
 	}
-	switch {
-	case o.diags.HasError():
-	case o.Run.Kafka == nil:
-		o.diags.Append(p.warnUnlistedResets(r.Config)...)
-	case r.Config.namesKnown():
+	if !o.diags.HasError() {
 		o.checkCreate(ctx)
-	default:
-		o.inspectIncompleteCreate(ctx)
 	}
 
 	var present map[string]string
@@ -66,23 +60,22 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.Config = o.spelling(r.State.Config, r.Config.Config)
 	planned.Sensitive = o.spelling(r.State.Sensitive, r.Config.Sensitive)
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
+
+	change := o.updateChange()
+	o.warnOfUpdate(change)
 	if r.Config.namesKnown() {
-		o.warnUndeclared(o.undeclaredOfUpdate())
 		o.warnUnmanaged(planned)
-	}
-	if r.Config.mapsKnown() {
-		o.warnResetDespiteEntry()
 	}
 	o.diags.Append(p.WarnRetentionUnit(r, o.prior.Values())...)
 	if o.Run.Kafka == nil {
-		o.inspectOffline(ctx, append(o.updateChange().Keys(), r.Config.unknownKeys(o.Entity)...))
+		o.inspectOffline(ctx, append(change.Keys(), r.Config.unknownKeys(o.Entity)...))
 	}
 	if !r.Config.wholeKnown() {
-		o.inspectIncomplete(ctx, o.updateChange())
+		o.inspectIncomplete(ctx, change)
 		return planned, o.diags
 	}
 	o.warnNotResettable(r.Config.desired())
-	if change := o.updateChange(); o.check(ctx, change) {
+	if o.check(ctx, change) {
 		o.checkDropped(ctx, change)
 	}
 	return planned, o.diags
@@ -97,8 +90,10 @@ func (p *Part) PlanDestroy(ctx context.Context, r Request) diag.Diagnostics {
 	o.warnNotResettable(configset.Desired{})
 	change := configset.ForDestroy(o.prior, o.unmanaged)
 	if o.Run.Kafka == nil {
+		o.warnResetSecrets(change.Delete)
 		o.inspectOffline(ctx, change.Keys())
 	} else if !change.Empty() && !o.handsOver(ctx, change) {
+		o.warnResetSecrets(change.Delete)
 		o.check(ctx, change)
 	}
 	return o.diags
@@ -210,21 +205,32 @@ func (o *operation) readBeforeCreate(ctx context.Context) kafkaapi.EntityConfigs
 	return o.Run.Kafka.ConfirmMissing(ctx, o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, opts), opts)
 }
 
-// checkCreate warns about the configs that a create resets and has the brokers validate it.
+// checkCreate warns about the configs that a create resets or overwrites, and has the brokers validate it.
 func (o *operation) checkCreate(ctx context.Context) {
-	current := o.readBeforeCreate(ctx)
-	o.current = &current
+	var current kafkaapi.EntityConfigs
+	if o.Run.Kafka != nil && (o.Config.namesKnown() || o.Run.ChecksRisks()) {
+		current = o.readBeforeCreate(ctx)
+		o.current = &current
+	}
+	own, _ := ownConfigs(o.Entity, current.Configs)
+	change, undeclared := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
+	o.warnEmptySecrets(change)
+
 	switch {
+	case o.Run.Kafka == nil:
+		o.diags.Append(o.warnUnlistedResets(o.Config)...)
+	case o.current == nil: // with unknown names, only risks can be checked
 	case isMissing(current.Err): // another resource may create the topic in the same apply
 		o.diags.Append(o.Run.WarnMissingTopic(o.Entity.Name)...)
 		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
 		o.validateAbsentTopic(ctx)
+	case !o.Config.namesKnown():
+		o.inspectIncompleteCreate(ctx, change)
 	case current.Err != nil:
 		o.fail(ctx, current.Err)
 	default:
-		own, _ := ownConfigs(o.Entity, current.Configs)
-		change, undeclared := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 		o.warnUndeclared(undeclared)
+		o.warnOverwritten(change, own)
 		if !o.Config.wholeKnown() {
 			o.inspectIncomplete(ctx, change)
 		} else if o.check(ctx, change) && o.Entity.Type == kafkaapi.EntityTopic {
@@ -320,7 +326,7 @@ func (p *Part) recordBrokerEdit(ctx context.Context, r Request, keys []string) {
 	p.Run.PlanBrokerEdit(ctx, runstate.BrokerEdit{
 		Broker: r.Entity,
 		Keys:   slices.Concat(keys, r.Config.unknownKeys(r.Entity)),
-		AnyKey: slices.ContainsFunc([]types.Map{r.Config.Config, r.Config.Sensitive, r.Config.WriteOnly}, types.Map.IsUnknown),
+		AnyKey: !r.Config.mapsKnown(),
 		Hidden: hiddenKeys(r.Config, r.State),
 	})
 }

@@ -37,7 +37,9 @@ func TestUpdateWarnsOfAHiddenValueThatWasNeverDeclared(t *testing.T) {
 		part := Part{Run: &runstate.Run{}, Rules: Defaults{}}
 
 		_, got := part.PlanUpdate(t.Context(), Request{Entity: kafkaapi.BrokerEntity(1), Config: tt.config, State: state, Private: stored})
-		got = slices.DeleteFunc(got, func(d diag.Diagnostic) bool { return strings.Contains(d.Summary(), "keep their values") })
+		got = slices.DeleteFunc(got, func(d diag.Diagnostic) bool {
+			return strings.Contains(d.Summary(), "keep their values") || tt.applied != "" && strings.HasPrefix(d.Summary(), "Secrets of")
+		})
 		has := func(text string) bool { return strings.Contains(got[0].Detail(), text) }
 		if warns := len(got) > 0; warns != tt.warns || warns && (!has(password) || !has("cannot be read back") || has(drifted)) {
 			t.Errorf("%s: %v", name, got)

@@ -45,27 +45,12 @@ func (o *operation) inspectIncomplete(ctx context.Context, change configset.Chan
 
 // inspectIncompleteCreate is for a create whose declared or unmanaged names are unknown, so that it may reset
 // any undeclared config.
-func (o *operation) inspectIncompleteCreate(ctx context.Context) {
-	if !o.Run.ChecksRisks() {
-		return
-	}
-
-	current := o.readBeforeCreate(ctx)
-	o.current = &current
-	if isMissing(current.Err) {
-		o.diags.Append(o.Run.WarnMissingTopic(o.Entity.Name)...)
-		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)
-		return
-	}
-
-	own, _ := ownConfigs(o.Entity, current.Configs)
-	change, _ := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
-
+func (o *operation) inspectIncompleteCreate(ctx context.Context, change configset.Change) {
 	// The plan of a replacement shows the configs of the state, and Terraform drops its warnings.
-	if (current.Err != nil || len(change.Delete) > 0) && !o.Run.Managed(claimed(o.Entity)).IsInState() {
+	if (o.current.Err != nil || len(change.Delete) > 0) && !o.Run.Managed(claimed(o.Entity)).IsInState() {
 		o.diags.Append(o.warnUnlistedResets(o.Config)...)
 	}
-	if current.Err != nil {
+	if o.current.Err != nil {
 		o.Config.Config = types.MapUnknown(types.StringType) // any config may change
 	}
 	o.inspectIncomplete(ctx, change)
@@ -83,9 +68,7 @@ func (o *operation) inspectOffline(ctx context.Context, changed []string) {
 // no other map declares.
 func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 	var keys []string
-	declared := []types.Map{v.Config, v.Sensitive, v.WriteOnly}
-
-	if slices.ContainsFunc(declared, types.Map.IsUnknown) {
+	if !v.mapsKnown() {
 		for _, key := range risk.Keys(risk.Names()...) {
 			if entity.Type == kafkaapi.EntityBroker {
 				key = risk.BrokerKey(key)
@@ -95,7 +78,7 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 		keys = without(keys, v.desired().Keys())
 	}
 
-	for _, m := range declared {
+	for _, m := range []types.Map{v.Config, v.Sensitive, v.WriteOnly} {
 		for key, value := range m.Elements() {
 			if value.IsUnknown() {
 				keys = append(keys, key)

@@ -4,6 +4,7 @@ package configs
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,16 +14,45 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
-// undeclaredOfUpdate returns the resets that need more than a line in the diff: all after an import, and those of hidden
-// values that the resource has not applied.
-func (o *operation) undeclaredOfUpdate() []configset.Entry {
+const cannotReadBack = "A hidden value cannot be read back, so you can restore it only from your own copy."
+
+// warnOfUpdate names the values that an update loses without a sign in its diff. It does not guess at unknown values,
+// because Terraform plans again in the apply and shows these warnings then.
+func (o *operation) warnOfUpdate(change configset.Change) {
+	resets := o.knownResets(change)
+	undeclared, listed := without(resets, o.remembered.Declared), o.matchedByEntry(resets)
+	if o.Config.namesKnown() {
+		o.warnUndeclared(o.undeclaredOfUpdate(undeclared))
+	}
+	o.warnResetDespiteEntry(listed)
+	o.warnResetSecrets(without(resets, slices.Concat(undeclared, listed)))
+
+	neverDeclared := map[string]configset.Entry{}
+	for _, key := range without(o.prior.SensitiveKeys, o.remembered.Declared) {
+		neverDeclared[key] = configset.Entry{Name: key, Hidden: true}
+	}
+	o.warnOverwritten(change, neverDeclared)
+	o.warnEmptySecrets(change)
+}
+
+// knownResets returns the resets of an update, without those that an unknown or ignored map may prevent.
+func (o *operation) knownResets(change configset.Change) []string {
+	switch {
+	case !o.Config.mapsKnown():
+		return nil
+	case o.Config.ignoresWriteOnly(): // ignoredSecrets lacks its keys while a value is unknown
+		return without(change.Delete, without(o.prior.SensitiveKeys, o.State.sensitiveNames()))
+	}
+	return change.Delete
+}
+
+// undeclaredOfUpdate returns those resets of undeclared configs that need more than a line in the diff: all after an
+// import, and those of hidden values.
+func (o *operation) undeclaredOfUpdate(resets []string) []configset.Entry {
 	var undeclared []configset.Entry
-	for _, key := range without(o.updateChange().Delete, o.remembered.Declared) {
-		switch isHidden := slices.Contains(o.prior.SensitiveKeys, key); {
-		case isHidden && !o.Config.ignoresWriteOnly():
-			undeclared = append(undeclared, configset.Entry{Name: key, Hidden: true})
-		case !isHidden && o.remembered.Unapplied:
-			undeclared = append(undeclared, configset.Entry{Name: key})
+	for _, key := range resets {
+		if isHidden := slices.Contains(o.prior.SensitiveKeys, key); isHidden || o.remembered.Unapplied {
+			undeclared = append(undeclared, configset.Entry{Name: key, Hidden: isHidden})
 		}
 	}
 	return undeclared
@@ -43,7 +73,7 @@ func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 			lines = append(lines, "  "+display.Name(entry.Name))
 		}
 		if entry.Hidden {
-			caution = " A hidden value cannot be read back, so you can restore it only from your own copy."
+			caution = " " + cannotReadBack
 		}
 	}
 	switch list := strings.Join(lines, "\n"); {
@@ -66,25 +96,79 @@ func entryLine(entry configset.Entry) string {
 	return fmt.Sprintf("  %s = %q", display.Name(entry.Name), entry.Value)
 }
 
-// warnResetDespiteEntry names the configs that an update resets although unmanaged_keys matches them. A "*" counts only
-// if the update adds it, because it would otherwise match every line that is removed.
-func (o *operation) warnResetDespiteEntry() {
+// matchedByEntry returns those of the keys that unmanaged_keys matches. A "*" counts only if the update adds it,
+// because it would otherwise match every line that is removed.
+func (o *operation) matchedByEntry(keys []string) []string {
 	entries := o.unmanaged.Patterns
 	added := without(stringsOf(o.Config.UnmanagedKeys.Elements()), stringsOf(o.State.UnmanagedKeys.Elements()))
 	if !slices.Contains(added, "*") {
 		entries = without(entries, []string{"*"})
 	}
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !entries.Match(key) })
+}
 
-	reset := slices.DeleteFunc(o.updateChange().Delete, func(key string) bool { return !entries.Match(key) })
-	if o.Config.ignoresWriteOnly() { // ignoredSecrets lacks its keys while a value is unknown
-		reset = without(reset, without(o.prior.SensitiveKeys, o.State.sensitiveNames()))
-	}
-
+// warnResetDespiteEntry names the configs that an update resets although unmanaged_keys matches them.
+func (o *operation) warnResetDespiteEntry(reset []string) {
 	if len(reset) > 0 {
 		o.diags.AddWarning(fmt.Sprintf("Configs of %s will be reset despite unmanaged_keys", o.Entity),
 			fmt.Sprintf("These configs were declared before, so the apply resets them although unmanaged_keys matches them: %s. "+
 				"A hidden value, such as a password, cannot be read back. To keep them, "+
 				`follow "Hand a config over to another tool" in the guide "How configs are managed" before you apply.`, display.AllNames(reset)))
+	}
+}
+
+// warnResetSecrets names those of the resets that are in sensitive_keys.
+func (o *operation) warnResetSecrets(resets []string) {
+	secrets := slices.DeleteFunc(slices.Clone(resets), func(key string) bool { return !slices.Contains(o.prior.SensitiveKeys, key) })
+	if len(secrets) == 0 {
+		return
+	}
+
+	remedy := "A null value counts as not declared, and an unset variable can cause one. To keep them, declare their values."
+	if o.doing == destroying {
+		remedy = `To keep them, first apply on_destroy = "keep" as the only change.`
+	}
+	o.diags.AddWarning(fmt.Sprintf("Secrets of %s will be reset", o.Entity),
+		fmt.Sprintf("The apply resets these sensitive configs: %s. %s %s", display.AllNames(secrets), cannotReadBack, remedy))
+}
+
+// warnEmptySecrets names the elements of the sensitive maps that a change writes as an empty text. A write does not
+// repeat the warning of the plan that Terraform has made right before it.
+func (o *operation) warnEmptySecrets(change configset.Change) {
+	empty := slices.DeleteFunc(without(o.Config.sensitiveNames(), o.Config.unknownKeys(o.Entity)), func(key string) bool {
+		value, isWritten := change.Set[key]
+		return !isWritten || value != ""
+	})
+	if len(empty) > 0 && (o.Run.Once(fmt.Sprintf("%q of %s are empty", empty, o.Entity)) || o.planning) {
+		o.diags.AddWarning(fmt.Sprintf("Secrets of %s will be empty", o.Entity),
+			fmt.Sprintf(`The apply writes "" to these sensitive configs: %s. An unset variable of a CI job can cause that. `+
+				"If you do not intend it, set their values in both the plan and the apply. "+
+				"To correct a write-only value after the apply, also change %s.", display.AllNames(empty), attrVersion))
+	}
+}
+
+// warnOverwritten lists those of the present configs that a change writes. It never shows a declared value, because a
+// provider cannot see sensitive(). For the same reason, a create lists nothing if the entity may be in the state.
+func (o *operation) warnOverwritten(change configset.Change, present map[string]configset.Entry) {
+	var lines []string
+	unknown, sensitive := o.Config.unknownKeys(o.Entity), o.Config.sensitiveNames()
+	for _, key := range slices.Sorted(maps.Keys(present)) {
+		_, isWritten := change.Set[key]
+		entry, isUnknown := present[key], slices.Contains(unknown, key)
+		switch {
+		case !isWritten && (entry.Hidden || !isUnknown): // for the change, an unknown value equals a visible empty one
+		case entry.Hidden || isUnknown || slices.Contains(sensitive, key):
+			lines = append(lines, fmt.Sprintf("  %s (its value may be the same)", display.Name(key)))
+		default:
+			lines = append(lines, entryLine(entry))
+		}
+	}
+
+	mayBeInState := !o.Run.ChecksRisks() || o.Run.Managed(claimed(o.Entity)).IsInState() // an apply has no refresh
+	if len(lines) > 0 && (o.doing == updating || !mayBeInState) {
+		o.diags.AddWarning(fmt.Sprintf("Configs of %s will be overwritten", o.Entity),
+			"These configs are set now, and the apply replaces their values with the declared ones:\n\n"+strings.Join(lines, "\n")+
+				"\n\nTo keep a present value, declare it, or move the name of the config to unmanaged_keys.")
 	}
 }
 
