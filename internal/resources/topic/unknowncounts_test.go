@@ -64,3 +64,16 @@ func TestRejectedDefaultDoesNotFailAnUnknownCount(t *testing.T) {
 	b.planNewTopicWith(config).OneWarning(t).Expect(t, "did not validate", "not known until the apply")
 	b.planNewTopicWith(values{"partitions": acctest.Unknown}).One(t).Expect(t, "must be 3")
 }
+
+// The message may be about the known count, and the apply would delete the topic before its create fails.
+func TestPolicyFailsAReplacementDespiteAnUnknownCount(t *testing.T) {
+	b := newBench(t)
+	config := values{"name": b.topic, "replication_factor": 1, "deletion_protection": false}
+	r := b.Create(kafkaTopic, config)
+	b.reject(kmsg.CreateTopics, kerr.PolicyViolation, "Each partition needs 2 replicas")
+
+	for _, name := range []string{b.topic, b.topic + "-renamed"} {
+		p := b.Walk().Replace(r, config.With("name", name).With("partitions", acctest.Unknown))
+		p.Diagnostics.One(t).Expect(t, "needs 2 replicas")
+	}
+}

@@ -34,6 +34,9 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	if lacksFactor && errors.Is(err, kafkaapi.ErrInvalidReplicas) { // too few brokers for the default
 		planned, underItsName, err = r.askBrokers(ctx, t, replaces, 1)
 	}
+	if replaced.Name == "" && t.concernsUnknownCount(ctx, err) { // a replacement would delete a topic before it fails
+		err = errUnknownCount
+	}
 	if diagnostics.IsNotValidated(err) {
 		err = cmp.Or(r.run.Kafka.CheckLeaders(ctx, planned), err)
 	}
@@ -115,9 +118,6 @@ func (r *Resource) askBrokers(ctx context.Context, t declaredTopic, replaces boo
 	}
 	if rejected, ok := errors.AsType[*kafkaapi.Error](err); ok {
 		rejected.Message = strings.ReplaceAll(rejected.Message, name, t.Name)
-	}
-	if t.concernsUnknownCount(ctx, err) {
-		err = errUnknownCount
 	}
 	if denied {
 		planned, err = configs.ValidateNewTopic(ctx, r.run, planned, err)
