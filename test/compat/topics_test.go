@@ -41,7 +41,7 @@ func topicAdopts(h *harness) {
 	name := h.topic(configs{"segment.ms": "3600000", "retention.ms": "86400000"})
 	r, config := h.Resource(topicType), ofTopic(name, configs{"retention.ms": "172800000"})
 	p := h.Plan(r, config)
-	p.Diagnostics.OneWarning(h).Expect(h, name, "segment.ms", "3600000")
+	p.Diagnostics.BesidesWarning(h, "will be overwritten", "86400000").OneWarning(h).Expect(h, name, "segment.ms", "3600000")
 	h.ApplyPlan(p).NoErrors(h)
 	h.expectWrite(acctest.Topic(name), acctest.Change{"retention.ms": "172800000", "segment.ms": nil}, configs{"retention.ms": "172800000"})
 	h.ExpectConfigs(acctest.Topic(name), configs{"retention.ms": "172800000"})

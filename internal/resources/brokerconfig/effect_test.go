@@ -91,7 +91,12 @@ func checkUnused(t *testing.T, h *acctest.Harness) {
 		r := h.Resource(typeName)
 		h.Apply(r, config).None(t)
 		h.Walk().Refresh(r).None(t)
-		h.Destroy(r).None(t)
+
+		said := h.Destroy(r)
+		if config["sensitive_config"] != nil {
+			said = said.BesidesWarning(t, "Secrets of broker 1 will be reset")
+		}
+		said.None(t)
 	}
 }
 

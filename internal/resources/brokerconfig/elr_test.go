@@ -33,7 +33,7 @@ func TestDeclaredMinInsyncReplicasCannotBeReset(t *testing.T) {
 	h := newHarness(t)
 	with, without := ofDefault(configs{minInSyncReplicas: "2", "log.segment.delete.delay.ms": "86400000"}), ofDefault(configs{"log.segment.delete.delay.ms": "86400000"})
 	r := h.Resource(typeName)
-	h.Apply(r, with).None(t)
+	h.Apply(r, with).OneWarning(t).Expect(t, "will be overwritten", minInSyncReplicas+` (now "1")`)
 	h.ExpectConfigs(acctest.ClusterDefault, configs{minInSyncReplicas: "2", "log.segment.delete.delay.ms": "86400000"})
 	h.Empty(r, with)
 	h.ChangeConfigs(acctest.ClusterDefault, acctest.Change{minInSyncReplicas: "3"})

@@ -65,12 +65,13 @@ func TestImportedSecretsAreShownByName(t *testing.T) {
 	r.ExpectState(t, "sensitive_keys", []string{storePassword, truststore})
 	config := values{"broker_id": 1, "sensitive_config_wo": configs{storePassword: otherSecret}, "sensitive_config_wo_version": 1}
 	p := h.Plan(r, config)
-	p.Diagnostics.WithoutUnused().OneWarning(t).Expect(t, "will be reset", truststore, "cannot be read back")
+	said := p.Diagnostics.WithoutUnused().BesidesWarning(t, "will be overwritten", storePassword)
+	said.OneWarning(t).Expect(t, "will be reset", truststore, "cannot be read back")
 	if got := p.After["sensitive_keys"]; p.Action != acctest.Update || !reflect.DeepEqual(got, []any{storePassword}) {
 		t.Fatalf("The plan is a %s to %v", p.Action, got)
 	}
 	h.Requests.Reset()
-	h.ApplyPlan(p).WithoutUnused().OneWarning(t).Expect(t, "will be reset")
+	h.ApplyPlan(p).WithoutUnused().BesidesWarning(t, "will be overwritten").OneWarning(t).Expect(t, "will be reset")
 	h.ExpectWrite(acctest.Broker(1), acctest.Change{storePassword: otherSecret, truststore: nil})
 	h.Empty(r, config)
 }

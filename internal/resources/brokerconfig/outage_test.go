@@ -90,7 +90,11 @@ func TestDefaultMinInSyncNamesTheTopicsThatInheritIt(t *testing.T) {
 	inherits, overrides := h.Cluster.UniqueTopic(t, 1, 1), testbed.UniqueName(t)
 	h.Cluster.CreateTopic(t, overrides, 1, 1, configs{minInSyncReplicas: "1"})
 
-	note := h.Plan(h.Resource(typeName), ofDefault(configs{minInSyncReplicas: "2"})).Diagnostics.OneWarning(t)
+	said := h.Plan(h.Resource(typeName), ofDefault(configs{minInSyncReplicas: "2"})).Diagnostics
+	if testbed.Has(testbed.EligibleLeaders) { // Kafka sets the cluster default itself
+		said = said.BesidesWarning(t, "will be overwritten", minInSyncReplicas)
+	}
+	note := said.OneWarning(t)
 	note.Expect(t, minInSyncReplicas, inherits, "has 1 replica")
 	if note.Contains(overrides) || note.Contains("Risk:") {
 		t.Errorf("%s", note)

@@ -48,6 +48,6 @@ func TestConfigProviderReferencesCanBeDeclared(t *testing.T) {
 	again := h.Resource(typeName)
 	h.Walk().Import(again, "1").None(t)
 	again.ExpectState(t, "config", config["config"])
-	h.Destroy(r).None(t)
+	h.Destroy(r).OneWarning(t).Expect(t, "Secrets of broker 1 will be reset", storePassword)
 	h.ExpectConfigs(acctest.Broker(1), configs{})
 }

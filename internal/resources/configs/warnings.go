@@ -160,7 +160,7 @@ func (o *operation) warnOverwritten(change configset.Change, present map[string]
 		case entry.Hidden || isUnknown || slices.Contains(sensitive, key):
 			lines = append(lines, fmt.Sprintf("  %s (its value may be the same)", display.Name(key)))
 		default:
-			lines = append(lines, entryLine(entry))
+			lines = append(lines, fmt.Sprintf("  %s (now %q)", display.Name(key), entry.Value))
 		}
 	}
 

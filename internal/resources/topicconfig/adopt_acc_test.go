@@ -31,6 +31,7 @@ func TestAccTopicConfig_createResetsUndeclaredConfigs(t *testing.T) {
 		"Plan: 1 to add, 0 to change, 0 to destroy",
 		`Warning: Undeclared configs of topic "`+topic+`" will be reset`,
 		`max.message.bytes = "2097152"`, `retention.ms = "604800000"`,
+		`Warning: Configs of topic "`+topic+`" will be overwritten`, `cleanup.policy (now "delete")`,
 	).SaysNot(`cleanup.policy = "delete"`)
 	expectTraffic(t, recorder, 0, 1)
 

@@ -43,6 +43,18 @@ func (d Diagnostics) WithoutUnused() Diagnostics {
 	return slices.DeleteFunc(slices.Clone(d), func(one Diagnostic) bool { return strings.HasSuffix(one.Summary, "will have no effect") })
 }
 
+// BesidesWarning fails the test unless a warning has all the texts, and returns the other diagnostics.
+func (d Diagnostics) BesidesWarning(t testing.TB, texts ...string) Diagnostics {
+	t.Helper()
+	others := slices.DeleteFunc(slices.Clone(d), func(one Diagnostic) bool {
+		return one.Warning && !slices.ContainsFunc(texts, func(text string) bool { return !one.Contains(text) })
+	})
+	if len(others) == len(d) {
+		t.Fatalf("No warning has %q:\n%s", texts, d)
+	}
+	return others
+}
+
 func (d Diagnostics) only(warning bool) Diagnostics {
 	var some Diagnostics
 	for _, diagnostic := range d {
