@@ -167,7 +167,7 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 // write sends a change and waits until brokers show it. It warns if the change has not taken effect.
 func (o *operation) write(ctx context.Context, change configset.Change) error {
 	o.resets = change.Delete
-	o.warnEmptySecrets(change) // with ignore_changes, no plan gets the write-only values
+	o.warnWrittenSecrets(change) // with ignore_changes, no plan gets the write-only values
 	confirm := o.Rules.BeforeWrite(ctx, o.planned(change))
 	change, err := o.keepThrottle(ctx, change)
 	if err == nil {

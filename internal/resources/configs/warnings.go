@@ -26,7 +26,11 @@ func (o *operation) warnOfUpdate(change configset.Change) {
 	}
 	o.warnResetDespiteEntry(listed)
 	o.warnResetSecrets(without(resets, slices.Concat(undeclared, listed)))
+	o.warnWrittenSecrets(change)
+}
 
+// warnWrittenSecrets names the hidden values that a change overwrites although they were never declared, and empty secrets.
+func (o *operation) warnWrittenSecrets(change configset.Change) {
 	neverDeclared := map[string]configset.Entry{}
 	for _, key := range without(o.prior.SensitiveKeys, o.remembered.Declared) {
 		neverDeclared[key] = configset.Entry{Name: key, Hidden: true}
@@ -132,15 +136,14 @@ func (o *operation) warnResetSecrets(resets []string) {
 		fmt.Sprintf("The apply resets these sensitive configs: %s. %s %s", display.AllNames(secrets), cannotReadBack, remedy))
 }
 
-// warnEmptySecrets names the elements of the sensitive maps that a change writes as an empty text. A write does not
-// repeat the warning of the plan that Terraform has made right before it.
+// warnEmptySecrets names the elements of the sensitive maps that a change writes as an empty text.
 func (o *operation) warnEmptySecrets(change configset.Change) {
 	empty := slices.DeleteFunc(without(o.Config.sensitiveNames(), o.Config.unknownKeys(o.Entity)), func(key string) bool {
 		value, isWritten := change.Set[key]
 		return !isWritten || value != ""
 	})
-	if len(empty) > 0 && (o.Run.Once(fmt.Sprintf("%q of %s are empty", empty, o.Entity)) || o.planning) {
-		o.diags.AddWarning(fmt.Sprintf("Secrets of %s will be empty", o.Entity),
+	if len(empty) > 0 {
+		o.warnInPlanOrWrite(fmt.Sprintf("Secrets of %s will be empty", o.Entity),
 			fmt.Sprintf(`The apply writes "" to these sensitive configs: %s. An unset variable of a CI job can cause that. `+
 				"If you do not intend it, set their values in both the plan and the apply. "+
 				"To correct a write-only value after the apply, also change %s.", display.AllNames(empty), attrVersion))
@@ -166,9 +169,16 @@ func (o *operation) warnOverwritten(change configset.Change, present map[string]
 
 	mayBeInState := !o.Run.ChecksRisks() || o.Run.Managed(claimed(o.Entity)).IsInState() // an apply has no refresh
 	if len(lines) > 0 && (o.doing == updating || !mayBeInState) {
-		o.diags.AddWarning(fmt.Sprintf("Configs of %s will be overwritten", o.Entity),
+		o.warnInPlanOrWrite(fmt.Sprintf("Configs of %s will be overwritten", o.Entity),
 			"These configs are set now, and the apply replaces their values with the declared ones:\n\n"+strings.Join(lines, "\n")+
 				"\n\nTo keep a present value, declare it, or move the name of the config to unmanaged_keys.")
+	}
+}
+
+// warnInPlanOrWrite adds a warning. A write does not repeat that of the plan that Terraform has made right before it.
+func (o *operation) warnInPlanOrWrite(summary, detail string) {
+	if isFirst := o.Run.Once(summary + detail); isFirst || o.planning {
+		o.diags.AddWarning(summary, detail)
 	}
 }
 

@@ -3,10 +3,14 @@
 package configs_test
 
 import (
+	"context"
+	"encoding/base64"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/provider"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
@@ -101,6 +105,35 @@ func TestApplyNamesASecretThatIsEmptyOnlyThen(t *testing.T) {
 	p = tf.Plan(r, config.With(version, 3))
 	p.ApplyConfig = empty.With(version, 3)
 	tf.ApplyPlan(p).OneWarning(t).Expect(t, "will be empty", "cleanup.policy")
+}
+
+// afterIgnoreChanges accepts a version without its map, because Terraform validates before it applies ignore_changes.
+type afterIgnoreChanges struct{ acctest.Server }
+
+func (afterIgnoreChanges) ValidateResourceConfig(
+	context.Context, *tfprotov6.ValidateResourceConfigRequest,
+) (*tfprotov6.ValidateResourceConfigResponse, error) {
+	return &tfprotov6.ValidateResourceConfigResponse{}, nil
+}
+
+func TestApplyNamesAnImportedSecretThatAnIgnoredMapOverwrites(t *testing.T) {
+	tf, _ := appliedToFake(t, flushIn("config", presentFlush))
+	tf.NewServer = func() acctest.Server { return afterIgnoreChanges{provider.NewServer("test")().(acctest.Server)} }
+
+	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+	imported := tf.Open("kafka_topic_config", `{"resources": [{"type": "kafka_topic_config", "instances": [{
+		"attributes": {"topic": "orders", "sensitive_keys": ["flush.ms"]},
+		"private": "`+encode(`{"entityconfig": "`+encode(`{"unapplied": true}`)+`"}`)+`"}]}]}`)
+
+	apply := func(version int) acctest.Diagnostics {
+		file := flushIn("sensitive_config_wo", declaredFlush).With("sensitive_config_wo_version", version)
+		p := tf.Plan(imported, file.With("sensitive_config_wo", nil))
+		p.Diagnostics.None(t)
+		p.ApplyConfig = file
+		return tf.ApplyPlan(p)
+	}
+	apply(1).OneWarning(t).Expect(t, "will be overwritten", "flush.ms")
+	apply(2).None(t)
 }
 
 func TestDestroyNamesASecretUnlessItStays(t *testing.T) {
