@@ -177,8 +177,11 @@ func (o *operation) warnOverwritten(change configset.Change, present map[string]
 
 // warnInPlanOrWrite adds a warning. A write does not repeat that of the plan that Terraform has made right before it.
 func (o *operation) warnInPlanOrWrite(summary, detail string) {
-	if isFirst := o.Run.Once(summary + detail); isFirst || o.planning {
+	isFirst := o.Run.Once(summary + detail)
+	if o.planning {
 		o.diags.AddWarning(summary, detail)
+	} else if isFirst { // with the summary of the plan, Terraform would fold it and hide its names
+		o.diags.AddWarning(summary+" in this apply", detail)
 	}
 }
 

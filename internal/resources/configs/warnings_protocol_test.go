@@ -132,7 +132,7 @@ func TestApplyNamesAnImportedSecretThatAnIgnoredMapOverwrites(t *testing.T) {
 		p.ApplyConfig = file
 		return tf.ApplyPlan(p)
 	}
-	apply(1).OneWarning(t).Expect(t, "will be overwritten", "flush.ms")
+	apply(1).OneWarning(t).Expect(t, "will be overwritten in this apply", "flush.ms")
 	apply(2).None(t)
 }
 
