@@ -97,7 +97,7 @@ func (p *Part) NewTopic(ctx context.Context, topic string, config Fields) (kafka
 	t := kafkaapi.NewTopic{Name: topic}
 	d, known, diags := config.declaration(ctx)
 	if !known || diags.HasError() {
-		t.Partitions, t.ReplicationFactor = config.Partitions.ValueInt32(), int16(max(config.ReplicationFactor.ValueInt32(), 0))
+		t.Partitions, t.ReplicationFactor = config.Partitions.ValueInt32(), int16(config.declaredFactor())
 		return t, p.checkLimit(ctx, declaration{partitions: int(t.Partitions)}, 0)
 	}
 	if d.assignment != nil {

@@ -168,8 +168,11 @@ func (f Fields) ReplicaCount(partition int) int {
 	if list, isList := f.Assignment.Elements()[strconv.Itoa(partition)].(types.List); isList && !list.IsUnknown() {
 		return len(list.Elements())
 	}
-	return max(int(f.ReplicationFactor.ValueInt32()), 0)
+	return f.declaredFactor()
 }
+
+// declaredFactor returns the replication factor, 0 if it is null, unknown or left to the brokers.
+func (f Fields) declaredFactor() int { return max(int(f.ReplicationFactor.ValueInt32()), 0) }
 
 const letProviderChoose = "Remove assignment to let the provider choose the brokers, or make the two agree."
 
@@ -281,7 +284,7 @@ func (f Fields) declaration(ctx context.Context) (d declaration, known bool, dia
 		return d, false, nil
 	}
 	d.assignment = assignmentOf(f.Assignment)
-	d.partitions, d.replicationFactor = int(f.Partitions.ValueInt32()), max(int(f.ReplicationFactor.ValueInt32()), 0)
+	d.partitions, d.replicationFactor = int(f.Partitions.ValueInt32()), f.declaredFactor()
 	diags = f.SkipChecks.ElementsAs(ctx, &d.skipChecks, false)
 	if f.Placement.IsNull() {
 		return d, true, diags

@@ -8,7 +8,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -148,13 +147,18 @@ func standInName(name string) string {
 var errStandIn = fmt.Errorf("%w, because a replacement is validated with a suffix on its name, "+
 	"and the ACLs or a policy do not allow that name", kafkaapi.ErrNotValidated)
 
-var namesCounts = regexp.MustCompile(`(?i)partition|replica`)
+// namedCounts reports which counts the message of a policy names, apart from the name of the topic.
+func namedCounts(message, topic string) (partitions, replicas bool) {
+	message = strings.ToLower(strings.ReplaceAll(message, topic, ""))
+	return strings.Contains(message, "partition"), strings.Contains(message, "replica")
+}
 
 // concernsName reports whether the name of a topic may be the cause of its rejection. A policy can have rules for
 // names, so that is assumed unless its message names a config or a count.
 func concernsName(err error, name string) bool {
 	if rejected, ok := errors.AsType[*kafkaapi.Error](err); ok && errors.Is(err, kafkaapi.ErrPolicyViolation) {
-		return rejected.Key == "" && !namesCounts.MatchString(strings.ReplaceAll(rejected.Message, name, ""))
+		partitions, replicas := namedCounts(rejected.Message, name)
+		return rejected.Key == "" && !partitions && !replicas
 	}
 	return errors.Is(err, kafkaapi.ErrTopicExists) || errors.Is(err, kafkaapi.ErrInvalidTopic) ||
 		errors.Is(err, kafkaapi.ErrNotAuthorized)
@@ -174,9 +178,8 @@ func (t declaredTopic) concernsUnknownCount(ctx context.Context, err error) bool
 	if !ok || !errors.Is(err, kafkaapi.ErrPolicyViolation) || rejected.Key != "" {
 		return false
 	}
-	message := strings.ToLower(strings.ReplaceAll(rejected.Message, t.Name, ""))
-	return strings.Contains(message, "partition") && t.lacks(ctx, t.Replicas.Partitions) ||
-		strings.Contains(message, "replica") && t.lacks(ctx, t.Replicas.ReplicationFactor)
+	partitions, replicas := namedCounts(rejected.Message, t.Name)
+	return partitions && t.lacks(ctx, t.Replicas.Partitions) || replicas && t.lacks(ctx, t.Replicas.ReplicationFactor)
 }
 
 // checkCounts returns an error for each declared count that the cluster replaces with its own. A count that is not
