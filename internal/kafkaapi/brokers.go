@@ -39,7 +39,7 @@ func (c *Client) registeredBrokers(ctx context.Context, maxAge time.Duration) (a
 }
 
 // ServedCertificate returns the certificate that a TLS listener shows, without a login. It connects like any other
-// request, so it uses the proxy.
+// request, so it uses the proxy. If the handshake fails after the certificate, it returns that with the error.
 func (c *Client) ServedCertificate(ctx context.Context, address string) (*x509.Certificate, error) {
 	return c.transport.ServedCertificate(ctx, address)
 }

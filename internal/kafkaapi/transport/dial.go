@@ -50,7 +50,8 @@ func (c *Client) dial(ctx context.Context, address string) (net.Conn, *handshake
 }
 
 // ServedCertificate returns the certificate that the server at an address shows in a TLS handshake. It does not verify
-// the certificate, because it sends neither a client certificate nor a request.
+// the certificate, because it sends neither a client certificate nor a request. If the handshake fails after the
+// server has shown its certificate, it returns both the certificate and the error.
 func (c *Client) ServedCertificate(ctx context.Context, address string) (*x509.Certificate, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxProbe)
 	defer cancel()
@@ -61,18 +62,22 @@ func (c *Client) ServedCertificate(ctx context.Context, address string) (*x509.C
 	}
 	defer func() { _ = tcp.Close() }()
 
-	host, _, _ := net.SplitHostPort(address)
-	server := tls.Client(tcp, &tls.Config{
-		ServerName:         host,
+	h := &handshakeInfo{}
+	server := tls.Client(tcp, h.watch(&tls.Config{
 		InsecureSkipVerify: true, //nolint:gosec // nothing is sent; the certificate is only compared and described
-	})
+	}, address))
 
-	// If the server requires a client certificate, the handshake fails after its own was seen.
 	err = server.HandshakeContext(ctx)
-	if seen := server.ConnectionState().PeerCertificates; len(seen) > 0 {
+	switch seen := server.ConnectionState().PeerCertificates; {
+	case len(seen) == 0:
+		return nil, fmt.Errorf("the TLS handshake failed: %w", err)
+	case h.requested:
+		// The handshake may fail for lack of a client certificate. Go asks for one only after it has checked the
+		// server's signature.
 		return seen[0], nil
+	default:
+		return seen[0], err
 	}
-	return nil, fmt.Errorf("the TLS handshake failed: %w", err)
 }
 
 // watch returns the configuration for one handshake, which fills in h.

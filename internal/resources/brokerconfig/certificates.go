@@ -59,6 +59,8 @@ type reload struct {
 	// before is the certificate before the write. If there is none, unreachable says why.
 	before      *x509.Certificate
 	unreachable error
+	// failedBefore is set if that handshake failed after the listener had shown its certificate.
+	failedBefore bool
 }
 
 // reloads returns the listeners whose stores a change writes. host is that of the broker, for a listener without one.
@@ -131,17 +133,27 @@ func (r rules) beforeReload(ctx context.Context, planned configs.Planned) []relo
 	reloads := brokers.concernedBy(planned)[0].reloads(planned, host)
 	for i, one := range reloads {
 		if one.address != "" {
-			reloads[i].before, reloads[i].unreachable = r.Run.Kafka.ServedCertificate(ctx, one.address)
+			reloads[i] = r.noteCertificate(ctx, one)
 		}
 	}
 	return reloads
 }
 
+// noteCertificate adds the result of a handshake before the write.
+func (r rules) noteCertificate(ctx context.Context, one reload) reload {
+	one.before, one.unreachable = r.Run.Kafka.ServedCertificate(ctx, one.address)
+	if one.before != nil && one.unreachable != nil {
+		one.failedBefore, one.unreachable = true, nil
+	}
+	return one
+}
+
 // reloadResult has the facts about a listener after the write.
 type reloadResult struct {
 	reload
-	// after is the certificate that it serves now, if that is known.
-	after *x509.Certificate
+	// after is the certificate that it serves now, if that is known. failure is the error of that handshake.
+	after   *x509.Certificate
+	failure error
 	// rejection is why the broker does not accept its files, if it has said so.
 	rejection string
 }
@@ -199,24 +211,40 @@ func (r rules) validateFiles(ctx context.Context, planned configs.Planned, one r
 	return reason
 }
 
-// awaitCertificate repeats the handshake until the listener serves another certificate. It tries only once if there
+// awaitCertificate repeats the handshake until it succeeds with another certificate or key. It tries only once if there
 // is nothing to compare, or if the broker rejects the files.
 func (r rules) awaitCertificate(ctx context.Context, result reloadResult, end time.Time) reloadResult {
-	var failure error
 	interrupted := poll.Until(ctx, lastPause, time.Second, func() (bool, error) {
 		isLast := result.before == nil || result.rejection != "" || !time.Now().Before(end)
-		result.after, failure = r.Run.Kafka.ServedCertificate(ctx, result.address)
-		return isLast || result.isRotated(), nil
+		result.after, result.failure = r.Run.Kafka.ServedCertificate(ctx, result.address)
+		return isLast || result.isRotated() && result.failure == nil, nil
 	})
 
 	if result.after == nil {
-		result.unreachable = cmp.Or(result.unreachable, failure, interrupted)
+		result.unreachable = cmp.Or(result.unreachable, result.failure, interrupted)
 	}
 	return result
 }
 
+// isRotated reports whether the listener has another certificate, or a repaired key for the same one.
 func (r reloadResult) isRotated() bool {
-	return r.before != nil && r.after != nil && !r.before.Equal(r.after)
+	isRepaired := r.failedBefore && r.failure == nil
+	return r.before != nil && r.after != nil && (isRepaired || !r.before.Equal(r.after))
+}
+
+// defect returns why clients cannot use the certificate that the listener serves now, empty if none is known.
+func (r reloadResult) defect() string {
+	switch {
+	case r.after == nil:
+		return ""
+	case r.failure != nil:
+		return fmt.Sprintf("Listener %s at %s shows its certificate, but then the TLS handshake fails: %s "+
+			"The key may not belong to the certificate.", r.listener, r.address, display.Sentence(r.failure.Error()))
+	case time.Now().After(r.after.NotAfter):
+		return fmt.Sprintf("Listener %s at %s serves an expired certificate, with %s.", r.listener, r.address, describeCertificate(r.after))
+	default:
+		return ""
+	}
 }
 
 // judge returns the warning for a result, if it needs one.
@@ -225,7 +253,13 @@ func (r reloadResult) judge(planned configs.Planned) diag.Diagnostics {
 	var facts []string
 	remedy := "Check the certificate from a host that reaches the listener:\n\n  openssl s_client -connect HOST:PORT"
 
-	switch {
+	switch defect := r.defect(); {
+	case defect != "":
+		facts = append(facts, defect)
+		if r.after.Equal(r.before) {
+			facts = append(facts, "It is the same certificate as before the reload.")
+		}
+		remedy = "Check the keystore and the broker's log. Then correct the key or the certificate, " + again
 	case r.isRotated():
 		return nil
 	case r.listener == "":
