@@ -76,8 +76,9 @@ func (s situation) broker() kafkaapi.EntityConfigs {
 
 	broker := kafkaapi.EntityConfigs{Entity: kafkaapi.BrokerEntity(1)}
 	for _, key := range slices.Sorted(maps.Keys(effective)) {
-		c := kafkaapi.Config{Name: key, Value: effective[key], Type: kafkaapi.TypeString}
+		c := kafkaapi.Config{Name: key, Value: effective[key], Stored: effective[key], Type: kafkaapi.TypeString}
 		if value, found := stored[key]; found {
+			c.Stored = value
 			c.Synonyms = append(c.Synonyms, kafkaapi.Synonym{Name: key, Value: value, Source: kafkaapi.SourceDynamicBroker})
 		}
 		_, general := configset.CutListener(key, nil)

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 )
@@ -90,4 +91,38 @@ func (b plannedBroker) conflictAtStart(planned configs.Planned, key string) stri
 		}
 	}
 	return ""
+}
+
+// warnNewLocations warns about the stores that a change moves. A broker opens the static ones first, also with ZooKeeper.
+func warnNewLocations(planned configs.Planned, brokers []plannedBroker) diag.Diagnostics {
+	var keys []string
+	for _, key := range planned.Change.Keys() {
+		if slices.ContainsFunc(brokers, func(b plannedBroker) bool { return b.getsNewLocation(planned, key) }) {
+			keys = append(keys, key)
+		}
+	}
+
+	if len(keys) == 0 {
+		return nil
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("A keystore or truststore of %s changes its location", planned.Entity),
+		fmt.Sprintf("These configs get a new location: %s. A broker starts with the stores in server.properties. "+
+			"If those are out of date, it can fail to start, or ignore all of its dynamic configs, including the retention. "+
+			`Follow "Rotate a certificate" in the guide "Manage secrets".`, display.AllNames(keys)))}
+}
+
+// getsNewLocation reports whether a key gives a store of a TLS listener neither its present nor its static location.
+func (b plannedBroker) getsNewLocation(planned configs.Planned, key string) bool {
+	written, name := b.cutListener(key)
+	listener := strings.ToUpper(written)
+	exists := b.isRunning(listener) || b.isOfControllers(listener) || slices.Contains(b.listeners(), listener)
+	isRead := exists && written == strings.ToLower(written) && strings.HasSuffix(b.protocol(listener), "SSL") && planned.Entity == b.Entity
+	next, isSet := planned.Change.Set[key]
+	if !isSet || !isRead || name != keystoreLocation && name != truststoreLocation {
+		return false
+	}
+
+	_, isSame := b.location(planned, key)
+	present, _ := kafkaapi.FindConfig(b.Configs, key) // only its stored text has a reference to a config provider
+	return !isSame && next != present.Stored && configset.Trim(next) != configset.Trim(b.static(key).Value)
 }

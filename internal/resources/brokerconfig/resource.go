@@ -11,7 +11,7 @@
 //	verdicts.go      the error and the warnings that follow from their responses
 //	unused.go        configs that a broker stores and does not read
 //	threads.go       thread counts, which change only in steps
-//	nextstart.go     configs that a broker accepts now and rejects when it starts
+//	nextstart.go     configs that a broker accepts now, and that can cause a failure when it starts
 //	stale.go         stored values that differ from those in effect, in a refresh and after a write
 //	certificates.go  whether a listener has loaded its keystore and truststore
 //	risks.go         describes a change for package riskcheck

@@ -72,6 +72,7 @@ func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagno
 		diags.Append(blockedByStored(planned, concerned)...)
 		diags.Append(warnUnused(planned, concerned, brokers.types())...)
 		diags.Append(warnNextStart(planned, concerned)...)
+		diags.Append(warnNewLocations(planned, concerned)...)
 	}
 
 	if diags.HasError() || !r.Run.ChecksRisks() {

@@ -182,7 +182,11 @@ func (h *tlsHarness) hidden(secrets ...string) {
 func TestKeystoreOfATLSListenerIsRotated(t *testing.T) {
 	h := newTLSHarness(t)
 	first := h.write("first-password")
-	h.apply(h.plan(h.declare("first-password", 1)))
+	moved := h.plan(h.declare("first-password", 1))
+	moved.Diagnostics.Warning(t, "A keystore or truststore of broker 1").Expect(t, tlsLocation, "server.properties")
+	said := h.ApplyPlan(moved)
+	fmt.Fprintln(&h.shown, said, h.resource.Raw())
+	said.BesidesWarning(t, tlsLocation, "server.properties").None(t)
 	h.wrote(tlsLocation, tlsType, tlsPassword)
 	h.serves(first)
 
