@@ -157,14 +157,16 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		resp.Diagnostics.AddAttributeError(path.Root("password_wo"), "No password for the SCRAM credential", detail)
 	default:
 		resp.Diagnostics.Append(r.Run.WarnUnencrypted()...)
-		if req.State.Raw.IsNull() && !plan.ID.IsUnknown() {
+		if !req.State.Raw.IsNull() {
+			resp.Diagnostics.Append(warnFirstPassword(plan, state)...)
+		} else if !plan.ID.IsUnknown() {
 			resp.Diagnostics.Append(r.checkCreate(ctx, plan)...)
 		}
 	}
 }
 
 // checkCreate returns an error if the cluster has no SCRAM credentials, and a warning if the credential to create
-// exists and is not in the state, because its clients will no longer be able to log in. An update has no
+// exists and is not in the state, because its clients will no longer be able to log in. An update has no such
 // warning: with count, it often takes over the credential of the next instance, and the second plan, which
 // Terraform makes in the apply, does not read the state.
 func (r *Resource) checkCreate(ctx context.Context, plan model) diag.Diagnostics {
@@ -182,8 +184,19 @@ func (r *Resource) checkCreate(ctx context.Context, plan model) diag.Diagnostics
 		return r.Validate(plan, func() error { return err })
 	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Apply replaces an existing password", fmt.Sprintf(
-		"Kafka already has %s, which is not in the Terraform state. Clients that use its present password can no longer log in. To keep the password, import the credential: its id is %s.",
+		"Kafka already has %s, which is not in the Terraform state. Clients that use its present password can no longer log in. "+
+			"To keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s.",
 		credential, diagnostics.QuoteHCL(plan.id().ValueString())))}
+}
+
+// warnFirstPassword warns about an update that writes a password of which the state has no sign, as after an import.
+func warnFirstPassword(plan, state model) diag.Diagnostics {
+	if plan.credential() != state.credential() || !state.Password.IsNull() || !state.Version.IsNull() {
+		return nil
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Apply replaces the existing password of %q", plan.id().ValueString()),
+		fmt.Sprintf("The apply writes the declared password to %s. Its state has neither password nor password_wo_version, "+
+			"as after an import. Clients can no longer log in if their password differs from the declared one.", plan.credential()))}
 }
 
 func hasPassword(config model) bool { return !config.Password.IsNull() || !config.PasswordWO.IsNull() }

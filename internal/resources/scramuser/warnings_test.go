@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package scramuser_test
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+)
+
+func TestFirstPasswordOfAnImportedCredentialIsNamed(t *testing.T) {
+	const imported, stored, versioned = "", `, "password": "canary-former"`, `, "password_wo_version": "1"`
+	writeOnly := values{"password_wo": "canary-next", "password_wo_version": "2"}
+
+	for name, tt := range map[string]struct {
+		state  string
+		config values
+		warns  bool
+	}{
+		"a stored password":     {imported, values{"password": "canary-next"}, true},
+		"an unknown password":   {imported, values{"password": acctest.Unknown}, true},
+		"a write-only password": {imported, writeOnly, true},
+		"other iterations":      {imported, values{"password_wo": "canary-next", "scram_iterations": 5000}, true},
+		"no password":           {imported, nil, false},
+		"no version":            {imported, values{"password_wo": "canary-next"}, false},
+		"only a version":        {imported, values{"password_wo_version": "1"}, false},
+		"another user":          {imported, writeOnly.With("username", "bob"), false},
+		"an unknown user":       {imported, writeOnly.With("username", acctest.Unknown), false},
+		"another mechanism":     {imported, writeOnly.With("scram_mechanism", sha256), false},
+		"the next version":      {versioned, writeOnly, false},
+		"the next password":     {stored, values{"password": "canary-next"}, false},
+		"to write-only":         {stored, writeOnly, false},
+		"from write-only":       {versioned, values{"password": "canary-next"}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tf := acctest.New(t, values{"bootstrap_servers": acctest.Unknown})
+			r := tf.Open(scramUser, `{"resources": [{"type": "`+scramUser+`", "instances": [{"attributes": {
+				"username": "alice", "scram_mechanism": "`+sha512+`", "scram_iterations": 4096`+tt.state+`}}]}]}`)
+			config := values{"username": "alice", "scram_mechanism": sha512}
+			maps.Copy(config, tt.config)
+
+			said := tf.Walk().Plan(r, config).Diagnostics
+			if tt.warns {
+				said = said.BesidesWarning(t, `"alice"`, sha512, "can no longer log in", "differs")
+			}
+			said.None(t)
+		})
+	}
+}
+
+func TestCreateOfAnUnknownCredentialIsNotTakenForAnImport(t *testing.T) {
+	tf := acctest.New(t, values{"bootstrap_servers": acctest.Unknown})
+	config := credential("", values{"username": acctest.Unknown, "scram_mechanism": acctest.Unknown})
+	tf.Plan(tf.Resource(scramUser), config).Diagnostics.None(t)
+}
