@@ -203,7 +203,7 @@ func (l Loss) Findings(records Records) []Finding {
 		findings = slices.DeleteFunc(findings, Finding.IsNote)
 		findings = append(findings, Harm(Outage, l.Topic, fmt.Sprintf("Internal topic %q will be deleted", l.Topic),
 			"Kafka keeps the offsets of groups or the state of transactions in this internal topic, and all clients lose them. "+
-				"To keep the topic, use a removed block with destroy = false, or terraform state rm ADDRESS."))
+				"To keep the topic, run terraform state rm ADDRESS for only this instance."))
 	}
 	return findings
 }

@@ -27,7 +27,7 @@ func deletedRecordCases() cases {
 				given: orders, change: TopicDeletion{Topic: "orders", IsBlocked: true}, want: want{harm("data_loss:orders").without("deletable_topics")},
 			},
 			"tiered records":            {given: given{topic("orders", "", records(10, day).localFrom(8))}, change: deletion, want: want{harm("data_loss:orders", "about 1000 B")}},
-			"an internal topic":         {given: empty.and(internal), change: deletion, want: want{harm("outage:orders", "Internal topic")}},
+			"an internal topic":         {given: empty.and(internal), change: deletion, want: want{harm("outage:orders", "Internal topic", "To keep the topic, run terraform state rm ADDRESS")}},
 			"an unread record":          {given: orders.and(lacksLast), change: deletion, want: want{unread("will be deleted", "has not read 1 of them").without("markers", "no longer")}},
 			"only a marker is unread":   {given: orders.and(lacksLast, withMarker), change: deletion, want: want{harm("data_loss:orders")}},
 			"a group has not committed": {given: orders.and(groups(consumer("app", "orders"))), change: deletion, want: want{unread("has committed no offset")}},

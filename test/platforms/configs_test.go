@@ -130,5 +130,5 @@ func TestLockedConfigHasARemedy(t *testing.T) {
 	h.Apply(r, config).None(t)
 
 	h.Plan(r, config.With("config", configs{})).Diagnostics.One(t).Expect(t, `"cleanup.policy"`, "declare it again")
-	h.Plan(r, nil).Diagnostics.One(t).Expect(t, `on_destroy = "keep"`)
+	h.Plan(r, nil).Diagnostics.One(t).Expect(t, "terraform state rm ADDRESS")
 }

@@ -57,7 +57,7 @@ func TestStoppedBrokerDoesNotBlockOthers(t *testing.T) {
 		p.Diagnostics.OneWarning(t).Expect(t, "Cannot reset the configs of broker 2 while it is down")
 		begun := time.Now()
 		got := tf.ApplyPlan(p).One(t)
-		got.Expect(t, "Cannot destroy the configs of broker 2", "not among the live brokers", "Start broker 2", "removed block with destroy = false", `on_destroy = "keep"`)
+		got.Expect(t, "Cannot destroy the configs of broker 2", "not among the live brokers", "Start broker 2", "terraform state rm ADDRESS")
 		if took := time.Since(begun); took > time.Minute {
 			t.Errorf("It took %s", took)
 		}

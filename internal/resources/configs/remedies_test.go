@@ -162,3 +162,16 @@ func TestValueWithAUnitNamesItsFunction(t *testing.T) {
 type noHints struct{ Defaults }
 
 func (noHints) Hint(context.Context, kafkaapi.Entity, string, string) string { return "" }
+
+// An apply of on_destroy resets undeclared configs, and terraform destroy ignores a removed block.
+func TestFailedDestroyOffersOnlyAWayThatWritesNothing(t *testing.T) {
+	for _, err := range []error{errors.New("connection lost"), &kafkaapi.Error{Code: 40, CodeName: "INVALID_CONFIG"}} {
+		o := operation{Part: &Part{Rules: noHints{}}, Request: Request{Entity: orders}, doing: destroying}
+		o.fail(t.Context(), err)
+
+		got := o.diags[0].Detail()
+		if !strings.Contains(got, "terraform state rm ADDRESS") || strings.Contains(got, "on_destroy") || strings.Contains(got, "removed") {
+			t.Errorf("%v: %s", err, got)
+		}
+	}
+}

@@ -130,7 +130,7 @@ func (o *operation) warnResetSecrets(resets []string) {
 
 	remedy := "A null value counts as not declared, and an unset variable can cause one. To keep them, declare their values."
 	if o.doing == destroying {
-		remedy = `To keep them, first apply on_destroy = "keep" as the only change.`
+		remedy = "To keep them, do not apply this plan: run terraform state rm ADDRESS for only this instance, and review the next plan."
 	}
 	o.diags.AddWarning(fmt.Sprintf("Secrets of %s will be reset", o.Entity),
 		fmt.Sprintf("The apply resets these sensitive configs: %s. %s %s", display.AllNames(secrets), cannotReadBack, remedy))
@@ -167,11 +167,15 @@ func (o *operation) warnOverwritten(change configset.Change, present map[string]
 		}
 	}
 
+	remedy := "To keep or restore a value, declare it for only this instance."
+	if len(o.Config.desired().WriteOnly) > 0 || o.Config.ignoresWriteOnly() {
+		remedy += " To restore a write-only value, also change " + attrVersion + "."
+	}
+
 	mayBeInState := !o.Run.ChecksRisks() || o.Run.Managed(claimed(o.Entity)).IsInState() // an apply has no refresh
 	if len(lines) > 0 && (o.doing == updating || !mayBeInState) {
 		o.warnInPlanOrWrite(fmt.Sprintf("Configs of %s will be overwritten", o.Entity),
-			"These configs are set now, and the apply replaces their values with the declared ones:\n\n"+strings.Join(lines, "\n")+
-				"\n\nTo keep a present value, declare it, or move the name of the config to unmanaged_keys.")
+			"These configs are set now, and the apply replaces their values with the declared ones:\n\n"+strings.Join(lines, "\n")+"\n\n"+remedy)
 	}
 }
 

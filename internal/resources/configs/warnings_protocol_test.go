@@ -51,7 +51,10 @@ func TestFirstPlanListsThePresentValuesThatItOverwrites(t *testing.T) {
 		"write-only": {config: flushIn("sensitive_config_wo", declaredFlush)},
 	} {
 		d := tf.Plan(tf.Resource(inState.Type), tt.config).Diagnostics.OneWarning(t)
-		d.Expect(t, `Configs of topic "orders" will be overwritten`, "flush.ms")
+		d.Expect(t, `Configs of topic "orders" will be overwritten`, "flush.ms", "declare it for only this instance")
+		if d.Contains("unmanaged_keys") || d.Contains("sensitive_config_wo_version") != (name == "write-only") {
+			t.Errorf("%s has the wrong advice: %s", name, d)
+		}
 		if d.Contains(presentFlush) != tt.showsValue || d.Contains("may be the same") == tt.showsValue ||
 			d.Contains(declaredFlush) || d.Contains("reset") {
 			t.Errorf("%s: %s", name, d)
@@ -132,14 +135,15 @@ func TestApplyNamesAnImportedSecretThatAnIgnoredMapOverwrites(t *testing.T) {
 		p.ApplyConfig = file
 		return tf.ApplyPlan(p)
 	}
-	apply(1).OneWarning(t).Expect(t, "will be overwritten in this apply", "flush.ms")
+	apply(1).OneWarning(t).Expect(t, "will be overwritten in this apply", "flush.ms", "also change sensitive_config_wo_version")
 	apply(2).None(t)
 }
 
 func TestDestroyNamesASecretUnlessItStays(t *testing.T) {
 	config := flushIn("sensitive_config", presentFlush)
 	tf, r := appliedToFake(t, config)
-	tf.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "will be reset", "flush.ms", "cannot be read back", "on_destroy")
+	tf.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "will be reset", "flush.ms", "cannot be read back",
+		"do not apply this plan: run terraform state rm ADDRESS for only this instance")
 
 	w := tf.Walk()
 	w.Plan(tf.Resource(r.Type), config).Diagnostics.None(t)
