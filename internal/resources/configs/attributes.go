@@ -110,7 +110,7 @@ func sensitiveAttributes(noun string) map[string]schema.Attribute {
 			ElementType: types.StringType,
 			Computed:    true,
 			MarkdownDescription: "Names of the configs that are set on the " + noun + " and whose values the brokers hide or a sensitive map " +
-				"declares. A change shows that a secret was added or removed outside Terraform.",
+				"declares. It changes if a secret is added or removed, in the configuration or outside Terraform. A null value counts as removed.",
 		}}
 }
 
