@@ -250,11 +250,13 @@ func (r reloadResult) defect() string {
 // judge returns the warning for a result, if it needs one.
 func (r reloadResult) judge(planned configs.Planned) diag.Diagnostics {
 	const again = "change reload_trigger, and apply again."
+	summary := fmt.Sprintf("Reload of certificates on %s is not confirmed", planned.Entity)
 	var facts []string
 	remedy := "Check the certificate from a host that reaches the listener:\n\n  openssl s_client -connect HOST:PORT"
 
 	switch defect := r.defect(); {
 	case defect != "":
+		summary += " (" + r.listener + ")" // Terraform shows only the first of the warnings with one summary
 		facts = append(facts, defect)
 		if r.after.Equal(r.before) {
 			facts = append(facts, "It is the same certificate as before the reload.")
@@ -283,8 +285,7 @@ func (r reloadResult) judge(planned configs.Planned) diag.Diagnostics {
 			r.listener, display.Sentence(r.rejection)))
 		remedy = "Correct the file, " + again
 	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Reload of certificates on %s is not confirmed", planned.Entity),
-		configset.Scrub(strings.Join(facts, " "), planned.Secrets)+" "+remedy)}
+	return diag.Diagnostics{diag.NewWarningDiagnostic(summary, configset.Scrub(strings.Join(facts, " "), planned.Secrets)+" "+remedy)}
 }
 
 func describeCertificate(c *x509.Certificate) string {

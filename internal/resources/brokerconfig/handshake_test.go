@@ -85,10 +85,14 @@ func TestReloadNamesAListenerThatDoesNotWork(t *testing.T) {
 
 				expect(t, of, said, tt.want)
 				for _, d := range said {
+					if tt.want != same && !strings.Contains(d.Summary(), "EDGE") {
+						t.Errorf("%s: Terraform would fold %q with the warning of another listener", of, d.Summary())
+					}
 					for text, isWanted := range map[string]bool{
 						"EDGE":              true,
 						"invalid signature": tt.want == wrongKey,
 						hasExpired:          tt.want == hasExpired,
+						same:                tt.before.Leaf.Equal(tt.after.Leaf),
 						"could not reach":   false,
 					} {
 						if strings.Contains(d.Detail(), text) != isWanted {
