@@ -123,7 +123,7 @@ func (o *operation) fail(ctx context.Context, err error) {
 	case isMissing(err):
 		detail = missing(o.Entity)
 	case !o.planning && o.doing == destroying && !errors.Is(err, context.Canceled):
-		detail += " To forget the resource without resetting anything, run terraform state rm ADDRESS for only this instance."
+		detail += " To forget the resource without resetting anything, run terraform state rm ADDRESS for only this instance, and review the next plan."
 	}
 	o.diags.AddError(summary, detail)
 }
@@ -192,7 +192,7 @@ func (o *operation) correction(key string) string {
 
 	switch {
 	case o.doing == destroying:
-		return "To leave the configs as they are, run terraform state rm ADDRESS for only this instance"
+		return "To leave the configs as they are, run terraform state rm ADDRESS for only this instance, and review the next plan"
 	case slices.Contains(undeclared, key):
 		return fmt.Sprintf("The change resets a config that you did not declare. To leave it as it is, add %q to unmanaged_keys", key)
 	case slices.Contains(o.resets, key):

@@ -170,7 +170,8 @@ func TestFailedDestroyOffersOnlyAWayThatWritesNothing(t *testing.T) {
 		o.fail(t.Context(), err)
 
 		got := o.diags[0].Detail()
-		if !strings.Contains(got, "terraform state rm ADDRESS") || strings.Contains(got, "on_destroy") || strings.Contains(got, "removed") {
+		if !strings.Contains(got, "terraform state rm ADDRESS for only this instance, and review the next plan") ||
+			strings.Contains(got, "on_destroy") || strings.Contains(got, "removed") {
 			t.Errorf("%v: %s", err, got)
 		}
 	}

@@ -185,7 +185,8 @@ func (r *Resource) checkCreate(ctx context.Context, plan model) diag.Diagnostics
 	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Apply replaces an existing password", fmt.Sprintf(
 		"Kafka already has %s, which is not in the Terraform state. Clients that use its present password can no longer log in. "+
-			"To keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s.",
+			"To keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s. "+
+			"Do not declare password_wo_version for it either.",
 		credential, diagnostics.QuoteHCL(plan.id().ValueString())))}
 }
 

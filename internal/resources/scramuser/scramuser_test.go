@@ -459,7 +459,7 @@ func TestPlanWarnsBeforeItReplacesAPassword(t *testing.T) {
 	user := testbed.UniqueName(t)
 	r := h.Create(scramUser, credential(user, nil))
 	d := h.Plan(h.Resource(scramUser), credential(user, nil)).Diagnostics.OneWarning(t)
-	d.Expect(t, user, "can no longer log in", "declare neither password nor password_wo", user+"|"+sha512)
+	d.Expect(t, user, "can no longer log in", "declare neither password nor password_wo", "password_wo_version", user+"|"+sha512)
 	w := h.Walk()
 	w.Refresh(r).None(t)
 	w.Plan(h.Resource(scramUser), credential(user, nil)).Diagnostics.None(t)
