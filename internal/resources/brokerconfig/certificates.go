@@ -59,8 +59,8 @@ type reload struct {
 	// before is the certificate before the write. If there is none, unreachable says why.
 	before      *x509.Certificate
 	unreachable error
-	// failedBefore is set if that handshake failed after the listener had shown its certificate.
-	failedBefore bool
+	// hadWrongKey is set if the key did not belong to that certificate.
+	hadWrongKey bool
 }
 
 // reloads returns the listeners whose stores a change writes. host is that of the broker, for a listener without one.
@@ -143,7 +143,8 @@ func (r rules) beforeReload(ctx context.Context, planned configs.Planned) []relo
 func (r rules) noteCertificate(ctx context.Context, one reload) reload {
 	one.before, one.unreachable = r.Run.Kafka.ServedCertificate(ctx, one.address)
 	if one.before != nil && one.unreachable != nil {
-		one.failedBefore, one.unreachable = true, nil
+		// Go has no type for this error. Another one, such as a lost connection, says nothing about the key.
+		one.hadWrongKey, one.unreachable = strings.Contains(one.unreachable.Error(), "invalid signature"), nil
 	}
 	return one
 }
@@ -211,13 +212,13 @@ func (r rules) validateFiles(ctx context.Context, planned configs.Planned, one r
 	return reason
 }
 
-// awaitCertificate repeats the handshake until it succeeds with another certificate or key. It tries only once if there
-// is nothing to compare, or if the broker rejects the files.
+// awaitCertificate repeats the handshake until the listener has another certificate or a repaired key. It tries only
+// once if there is nothing to compare, or if the broker rejects the files.
 func (r rules) awaitCertificate(ctx context.Context, result reloadResult, end time.Time) reloadResult {
 	interrupted := poll.Until(ctx, lastPause, time.Second, func() (bool, error) {
 		isLast := result.before == nil || result.rejection != "" || !time.Now().Before(end)
 		result.after, result.failure = r.Run.Kafka.ServedCertificate(ctx, result.address)
-		return isLast || result.isRotated() && result.failure == nil, nil
+		return isLast || result.isRotated(), nil
 	})
 
 	if result.after == nil {
@@ -228,7 +229,7 @@ func (r rules) awaitCertificate(ctx context.Context, result reloadResult, end ti
 
 // isRotated reports whether the listener has another certificate, or a repaired key for the same one.
 func (r reloadResult) isRotated() bool {
-	isRepaired := r.failedBefore && r.failure == nil
+	isRepaired := r.hadWrongKey && r.failure == nil
 	return r.before != nil && r.after != nil && (isRepaired || !r.before.Equal(r.after))
 }
 

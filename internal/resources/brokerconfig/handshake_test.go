@@ -121,3 +121,25 @@ func TestRejectedRepairHasBothReasons(t *testing.T) {
 		expect(t, "a damaged file", result.judge(configs.Planned{}), want)
 	}
 }
+
+// A wait would use up the timeout of the apply before the next listener is checked.
+func TestReloadDoesNotWaitAfterANewCertificate(t *testing.T) {
+	first, second := issue(t, certs.Request{}), issue(t, certs.Request{})
+
+	result := reloadOf(t, &tls.Config{MinVersion: tls.VersionTLS12}, time.Minute, first, withWrongKey(t, second), second)
+	expect(t, "the first handshake with it", result.judge(configs.Planned{}), "key may not belong")
+}
+
+func TestAbortedHandshakeBeforeTheWriteIsNoWrongKey(t *testing.T) {
+	var isAborted atomic.Bool
+	abortOnce := func(tls.ConnectionState) error {
+		if isAborted.Swap(true) {
+			return nil
+		}
+		return net.ErrClosed
+	}
+
+	settings := &tls.Config{MinVersion: tls.VersionTLS12, MaxVersion: tls.VersionTLS12, VerifyConnection: abortOnce}
+	result := reloadOf(t, settings, 0, issue(t, certs.Request{}))
+	expect(t, "an unchanged file", result.judge(configs.Planned{}), "serves the same certificate")
+}
