@@ -149,6 +149,16 @@ type Synonym struct {
 	Source Source
 }
 
+// Static returns the synonym that is in effect without dynamic configs, or the zero value if there is none.
+func (c Config) Static() Synonym {
+	for _, synonym := range c.Synonyms {
+		if synonym.Source == SourceStaticBroker || synonym.Source == SourceDefault {
+			return synonym
+		}
+	}
+	return Synonym{}
+}
+
 // ownSources has the sources of configs that are set on an entity, by its type.
 var ownSources = map[EntityType]Source{
 	EntityTopic: SourceDynamicTopic, EntityBroker: SourceDynamicBroker, EntityBrokerLogger: SourceDynamicBrokerLogger,

@@ -92,13 +92,7 @@ func (b plannedBroker) static(key string) kafkaapi.Synonym {
 		_, name := b.cutListener(key)
 		config, _ = kafkaapi.FindConfig(b.Configs, name)
 	}
-
-	for _, synonym := range config.Synonyms {
-		if !isDynamic(synonym.Source) {
-			return synonym
-		}
-	}
-	return kafkaapi.Synonym{}
+	return config.Static()
 }
 
 func isDynamic(source kafkaapi.Source) bool {
