@@ -117,9 +117,12 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 	}
 }
 
-// UpgradeState removes the password from the id, where Mongey/kafka leaves it after an import.
+// UpgradeState removes the password from the id, where Mongey/kafka leaves it after an import. That provider
+// also stores a removed password as "". An empty version stays, because a configuration can declare it.
 func (r *Resource) UpgradeState(ctx context.Context) map[int64]resource.StateUpgrader {
-	return shared.UpgradeState(ctx, r, func(state *model) { state.ID = state.id() })
+	return shared.UpgradeState(ctx, r, func(state *model) {
+		state.ID, state.Password = state.id(), shared.TextOrNull(state.Password.ValueString())
+	})
 }
 
 // IdentitySchema has the user and the mechanism.
@@ -152,13 +155,13 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	case !hasPassword(config):
 		detail := "Kafka does not return passwords, so the provider needs the password to create or change a credential. Set password_wo or password."
 		if plan.credential() == state.credential() && !plan.Iterations.Equal(state.Iterations) {
-			detail += fmt.Sprintf(" To keep the credential as it is, set scram_iterations = %d.", state.Iterations.ValueInt64())
+			detail += fmt.Sprintf(" To keep the credential as it is, set scram_iterations = %d for only this instance.", state.Iterations.ValueInt64())
 		}
 		resp.Diagnostics.AddAttributeError(path.Root("password_wo"), "No password for the SCRAM credential", detail)
 	default:
 		resp.Diagnostics.Append(r.Run.WarnUnencrypted()...)
 		if !req.State.Raw.IsNull() {
-			resp.Diagnostics.Append(warnFirstPassword(plan, state)...)
+			resp.Diagnostics.Append(warnFirstPassword(config, plan, state)...)
 		} else if !plan.ID.IsUnknown() {
 			resp.Diagnostics.Append(r.checkCreate(ctx, plan)...)
 		}
@@ -191,13 +194,18 @@ func (r *Resource) checkCreate(ctx context.Context, plan model) diag.Diagnostics
 }
 
 // warnFirstPassword warns about an update that writes a password of which the state has no sign, as after an import.
-func warnFirstPassword(plan, state model) diag.Diagnostics {
+func warnFirstPassword(config, plan, state model) diag.Diagnostics {
 	if plan.credential() != state.credential() || !state.Password.IsNull() || !state.Version.IsNull() {
 		return nil
 	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Apply replaces the existing password of %q", plan.id().ValueString()),
-		fmt.Sprintf("The apply writes the declared password to %s. Its state has neither password nor password_wo_version, "+
-			"as after an import. Clients can no longer log in if their password differs from the declared one.", plan.credential()))}
+
+	replaces, writes := "replaces", "writes"
+	if config.PasswordWO.IsUnknown() || plan.Password.IsUnknown() || plan.Version.IsUnknown() || plan.Iterations.IsUnknown() {
+		replaces, writes = "may replace", "may write"
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Apply %s the existing password of %q", replaces, plan.id().ValueString()),
+		fmt.Sprintf("The apply %s the declared password to %s. Its state has neither password nor password_wo_version, "+
+			"as after an import. Clients can no longer log in if their password differs from the declared one.", writes, plan.credential()))}
 }
 
 func hasPassword(config model) bool { return !config.Password.IsNull() || !config.PasswordWO.IsNull() }
@@ -206,8 +214,13 @@ func hasPassword(config model) bool { return !config.Password.IsNull() || !confi
 // the configuration stays valid. After an import, the first version does not need a password.
 func changes(config, plan, state model) bool {
 	return plan.credential() != state.credential() || !plan.Iterations.Equal(state.Iterations) ||
-		hasPassword(config) && !plan.Password.Equal(state.Password) ||
-		(hasPassword(config) || !plan.Version.IsNull() && !state.Version.IsNull()) && !plan.Version.Equal(state.Version)
+		hasPassword(config) && differs(plan.Password, state.Password) ||
+		(hasPassword(config) || !plan.Version.IsNull() && !state.Version.IsNull()) && differs(plan.Version, state.Version)
+}
+
+// differs reports whether a text changes. Other providers store "" for an attribute that was removed.
+func differs(planned, stored types.String) bool {
+	return !planned.Equal(stored) && (!planned.IsNull() || stored.ValueString() != "")
 }
 
 // kind has the rules of SCRAM credentials.

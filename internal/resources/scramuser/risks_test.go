@@ -22,6 +22,16 @@ func protectingAlice(t *testing.T) (*kfake.Cluster, *acctest.Terraform) {
 	return cluster, acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs(), "protected_principals": []string{"User:alice"}})
 }
 
+// listAllUsers makes the fake list credentials as Kafka does.
+func listAllUsers(cluster *kfake.Cluster) {
+	cluster.ControlKey(int16(kmsg.DescribeUserSCRAMCredentials), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		if describe, ok := request.(*kmsg.DescribeUserSCRAMCredentialsRequest); ok && len(describe.Users) == 0 {
+			describe.Users = nil // Kafka takes an empty list for all users, and the fake only a null one
+		}
+		return nil, nil, false
+	})
+}
+
 func TestOnlyADeniedListOfCredentialsIsBlamedOnAnACL(t *testing.T) {
 	for failure, isDenied := range map[*kerr.Error]bool{kerr.ClusterAuthorizationFailed: true, kerr.UnknownServerError: false} {
 		cluster, tf := protectingAlice(t)
@@ -40,12 +50,7 @@ func TestOnlyADeniedListOfCredentialsIsBlamedOnAnACL(t *testing.T) {
 
 func TestWriteByAnotherToolCountsUntilThePasswordIsWritten(t *testing.T) {
 	cluster, tf := protectingAlice(t)
-	cluster.ControlKey(int16(kmsg.DescribeUserSCRAMCredentials), func(request kmsg.Request) (kmsg.Response, error, bool) {
-		if describe, ok := request.(*kmsg.DescribeUserSCRAMCredentialsRequest); ok && len(describe.Users) == 0 {
-			describe.Users = nil // Kafka takes an empty list for all users, and the fake only a null one
-		}
-		return nil, nil, false
-	})
+	listAllUsers(cluster)
 	with := func(iterations int, password string) values {
 		return values{"username": "alice", "scram_mechanism": sha512, "scram_iterations": iterations, "password": password}
 	}

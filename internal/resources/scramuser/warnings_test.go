@@ -54,3 +54,30 @@ func TestCreateOfAnUnknownCredentialIsNotTakenForAnImport(t *testing.T) {
 	config := credential("", values{"username": acctest.Unknown, "scram_mechanism": acctest.Unknown})
 	tf.Plan(tf.Resource(scramUser), config).Diagnostics.None(t)
 }
+
+func TestFirstPasswordIsCertainOnlyWithKnownValues(t *testing.T) {
+	writeOnly := values{"password_wo": "canary-next", "password_wo_version": "1"}
+	may, does := []string{"may replace", "may write"}, []string{"Apply replaces", "apply writes"}
+
+	for name, tt := range map[string]struct {
+		config values
+		says   []string
+	}{
+		"known values":                   {writeOnly, does},
+		"an unknown password":            {values{"password": acctest.Unknown}, may},
+		"an unknown write-only password": {writeOnly.With("password_wo", acctest.Unknown), may},
+		"an unknown version":             {writeOnly.With("password_wo_version", acctest.Unknown), may},
+		"unknown iterations":             {values{"password_wo": "canary-next", "scram_iterations": acctest.Unknown}, may},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tf := acctest.New(t, values{"bootstrap_servers": acctest.Unknown})
+			tf.Walk().Plan(storedAlice(tf, 1, `"password": null`), ofAlice(tt.config)).Diagnostics.OneWarning(t).Expect(t, tt.says...)
+		})
+	}
+}
+
+func TestAdviceAboutIterationsIsForOneInstance(t *testing.T) {
+	tf := acctest.New(t, values{"bootstrap_servers": acctest.Unknown})
+	said := tf.Walk().Plan(storedAlice(tf, 1, `"password": null`), ofAlice(values{"scram_iterations": 8192})).Diagnostics
+	said.One(t).Expect(t, "set scram_iterations = 4096 for only this instance.")
+}
