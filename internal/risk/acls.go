@@ -93,7 +93,8 @@ func (f ACLFacts) Removal(acl ACL, leaving map[ACL]ACL) []Finding {
 			})
 		})
 		findings = append(findings, f.guardedLoss(g, acl, lost, "deletes the ACL that allows",
-			"Manage Terraform's own ACLs in a configuration that connects as another user. "+
+			"Manage Terraform's own ACLs in a configuration that connects as another user, "+
+				"and run terraform state rm ADDRESS here for only this instance before you apply. "+
 				"To destroy everything, give the other resources a depends_on for this ACL. "+
 				renameAdvice)...)
 	}

@@ -64,6 +64,8 @@ const (
 	RewritesPassword
 )
 
+const keepCredential = "To keep the credential, run terraform state rm ADDRESS for only this instance, and review the next plan."
+
 // OwnCredential judges a change of Terraform's own credential. Open connections stay valid, so the apply often
 // succeeds, and only the next plan fails.
 func OwnCredential(user, mechanism string, change CredentialChange) []Finding {
@@ -73,7 +75,7 @@ func OwnCredential(user, mechanism string, change CredentialChange) []Finding {
 	switch change {
 	case DeletesCredential:
 		return []Finding{Harm(Lockout, object, "Terraform will delete its own credential", connects+
-			"After this change it cannot log in. Manage the credential in a configuration that connects as another user.")}
+			"After this change it cannot log in. "+keepCredential)}
 	case OtherPassword:
 		return []Finding{Harm(Lockout, object, "Terraform will change its own password", connects+
 			"After this change it cannot open new connections. Apply this change alone, then give the provider the new password.")}
@@ -92,8 +94,7 @@ func ProtectedCredential(user, mechanism string, change CredentialChange) []Find
 
 	if change == DeletesCredential {
 		return []Finding{Harm(Lockout, object, fmt.Sprintf("Protected user %q will lose its credential", user), names+
-			"After this change it cannot log in with "+mechanism+
-			". Manage the credential in a configuration that connects as another user.")}
+			"After this change it cannot log in with "+mechanism+". "+keepCredential)}
 	}
 	return []Finding{Harm(Lockout, object, fmt.Sprintf("Protected user %q will get a new password", user), names+
 		"After this change it cannot open new connections with its present password for "+mechanism+

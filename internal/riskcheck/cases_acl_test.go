@@ -27,7 +27,10 @@ func lockoutCases() cases {
 
 	return cases{
 		harm: scenarios{
-			"Terraform's own ACL": {given: given{acls(own)}, change: removeACL(own), want: want{harm("lockout:user/terraform")}},
+			"Terraform's own ACL": {
+				given: given{acls(own)}, change: removeACL(own),
+				want: want{harm("lockout:user/terraform", "state rm ADDRESS here for only this instance before you apply")},
+			},
 			"the ACL of a protected principal": {
 				given:  given{acls(own, "Allow apply Alter Topic orders"), protected("User:apply")},
 				change: removeACL("Allow apply Alter Topic orders"), want: want{harm("lockout:user/apply")},
@@ -319,6 +322,7 @@ func transactionCases() cases {
 }
 
 func credentialCases() map[string]cases {
+	const forget = "state rm ADDRESS for only this instance, and review the next plan"
 	own := func(change risk.CredentialChange) Credentials {
 		return Credentials{Own: Credential{User: "terraform", Mechanism: "SCRAM-SHA-512", Change: change}}
 	}
@@ -334,7 +338,7 @@ func credentialCases() map[string]cases {
 	return map[string]cases{
 		"Terraform's own credential": {
 			harm: scenarios{
-				"deleted":      {change: own(risk.DeletesCredential), want: want{harm("lockout:credential/terraform", "delete its own")}},
+				"deleted":      {change: own(risk.DeletesCredential), want: want{harm("lockout:credential/terraform", "delete its own", forget)}},
 				"new password": {change: own(risk.OtherPassword), want: want{harm("lockout:credential/terraform", "change its own password")}},
 			},
 			beside: scenarios{"same password": {change: own(risk.KeepsPassword)}, "another user": {change: deleted}},
@@ -342,7 +346,7 @@ func credentialCases() map[string]cases {
 		},
 		"the credential of a protected principal": {
 			harm: scenarios{
-				"deleted":      {given: given{protected("User:app")}, change: deleted, want: want{harm("lockout:credential/app", "lose its credential")}},
+				"deleted":      {given: given{protected("User:app")}, change: deleted, want: want{harm("lockout:credential/app", "lose its credential", forget)}},
 				"new password": {given: given{protected("User:app")}, change: ofApp(risk.OtherPassword), want: want{harm("lockout:credential/app", "new password")}},
 				"overwritten":  {given: given{protected("User:app")}, change: overwrites(risk.OtherPassword), want: want{harm("lockout:credential/app")}},
 			},

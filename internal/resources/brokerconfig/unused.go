@@ -232,8 +232,8 @@ func (k plannedKey) changedListeners() string {
 				"Change it in server.properties, and restart the broker.", k.shown(listener)))
 		case !isRunning && k.broker.isKRaft():
 			reasons = append(reasons, fmt.Sprintf("The port opens, but a running KRaft broker does not advertise listener %s, "+
-				"so its clients find no brokers. Add it to listeners and advertised.listeners in server.properties instead, "+
-				"and restart the broker. Once it is applied here, Kafka may reject its removal.", k.shown(listener)))
+				"so its clients find no brokers. Add it to listeners, advertised.listeners and listener.security.protocol.map "+
+				"in server.properties instead, and restart the broker. Once it is applied here, Kafka may reject its removal.", k.shown(listener)))
 		case !isRunning && advertised[listener] == "":
 			reasons = append(reasons, fmt.Sprintf("The broker does not advertise listener %s. Add it to advertised.listeners.", k.shown(listener)))
 		}

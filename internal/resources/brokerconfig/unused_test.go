@@ -47,7 +47,8 @@ func TestConfigsWithoutEffect(t *testing.T) {
 		{stored: "ssl.client.auth=required", reset: "ssl.client.auth"}:                                     "keep the value",
 		{stored: "listener.name.tls.ssl.client.auth=required", reset: "listener.name.tls.ssl.client.auth"}: "",
 
-		{set: added}: "does not advertise listener NEW",
+		{set: added}: "does not advertise listener NEW, so its clients find no brokers. " +
+			"Add it to listeners, advertised.listeners and listener.security.protocol.map in server.properties",
 		{set: added + " listener.name.new.ssl.client.auth=required", static: zooKeeper}: "",
 		{set: added, static: zooKeeper + " advertised.listeners=PLAIN://a:9092"}:        "Add it to advertised.listeners",
 		{set: "listeners=PLAIN://a:9092"}:                                               "Listener PLAIN keeps its address",

@@ -248,7 +248,7 @@ func (r *Resource) check(ctx context.Context, plan, state model, diags *diag.Dia
 	}
 	if plan.target() != state.target() && len(change.Remove) > 0 {
 		diags.AddAttributeWarning(path.Root("config"), "Undeclared quotas will be removed", fmt.Sprintf(
-			"The configuration does not declare all %s, so apply removes %s. Declare them to keep them.",
+			"The configuration does not declare all %s, so apply removes %s. To keep them, declare them for only this instance.",
 			entityKey(change.Entity), strings.Join(change.Remove, ", ")))
 	}
 	diags.Append(r.Validate(plan, func() error { return r.Run.Kafka.AlterQuotas(ctx, change, true) })...)
