@@ -93,7 +93,8 @@ func (b plannedBroker) conflictAtStart(planned configs.Planned, key string) stri
 	return ""
 }
 
-// warnNewLocations warns about the stores that a change moves. A broker opens the static ones first, also with ZooKeeper.
+// warnNewLocations warns about the stores that a change moves. A KRaft broker opens the static ones first. With
+// ZooKeeper, another listener and a destroy still need them.
 func warnNewLocations(planned configs.Planned, brokers []plannedBroker) diag.Diagnostics {
 	var keys []string
 	for _, key := range planned.Change.Keys() {
