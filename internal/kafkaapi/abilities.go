@@ -16,6 +16,9 @@ const (
 	apiDescribeCluster = 60
 )
 
+// The versions of Fetch that came with Kafka 3.5, 3.7, 3.9 and 4.1.
+const fetchOf35, fetchOf37, fetchOf39, fetchOf41 = 15, 16, 17, 18
+
 // firstWithVolumes is the version of DescribeLogDirs that Kafka 3.3 added (KIP-827).
 const firstWithVolumes = 4
 
@@ -77,8 +80,7 @@ func (c *Client) Abilities() Abilities {
 // CapsMinInSync reports whether a partition never needs more replicas in sync than it has. That came with
 // Kafka 3.7, like version 16 of Fetch. Call it after a request has succeeded.
 func (c *Client) CapsMinInSync() bool {
-	const version = 16
-	return c.transport.Offers(apiFetch, version)
+	return c.transport.Offers(apiFetch, fetchOf37)
 }
 
 // ConfigDialect has the ways in which versions of Kafka treat configs and quotas differently. risk.ConfigDialect
@@ -87,7 +89,6 @@ type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean, StoresZeroQuotas, Ignor
 
 // ConfigDialect returns how the cluster treats configs and quotas. Call it after a request has succeeded.
 func (c *Client) ConfigDialect() ConfigDialect {
-	const fetchOf35, fetchOf39, fetchOf41 = 15, 17, 18
 	return ConfigDialect{
 		HasZooKeeper:     c.Abilities().HasZooKeeper,
 		IgnoresUnclean:   c.Abilities().AssignsToFenced && !c.transport.Offers(apiFetch, fetchOf39),
@@ -104,6 +105,19 @@ func (c *Client) ForgetsTopicConfigs() (may, certainly bool) {
 
 	may = c.Abilities().HasZooKeeper && !c.transport.Offers(apiJoinGroup, version)
 	return may, may && !c.transport.Offers(opReassign.key, 0)
+}
+
+// DropsRetentionHours reports whether the brokers may have the defect KAFKA-17584 of Kafka 2.6 to 3.7.1 and 3.8.0, and
+// whether they certainly do. Before the first connection, they may.
+func (c *Client) DropsRetentionHours() (may, certainly bool) {
+	const describeOf26 = 3
+	if !c.transport.Offers(opDescribeConfigs.key, 0) {
+		return true, false
+	}
+
+	isKafka := c.Abilities().HasZooKeeper || c.Abilities().AssignsToFenced
+	may = isKafka && c.transport.Offers(opDescribeConfigs.key, describeOf26) && !c.transport.Offers(apiFetch, fetchOf39)
+	return may, may && !c.transport.Offers(apiFetch, fetchOf37)
 }
 
 // ErrNotValidated means that the brokers did not check a change. It may be valid or not.

@@ -30,7 +30,7 @@
 //	index.go         rules: an index that is smaller than those of the active segments
 //	cleaner.go       rules: values that stop compaction
 //	addresses.go     rules: hosts and ports that a broker needs at its start
-//	oldkafka.go      rules: defects of old versions
+//	oldkafka.go      rules: defects of old versions, and retentionhours.go the one that drops a retention in hours
 //	listeners.go     rules: listeners, and how clients log in
 //	quotas.go        rules: quotas, and quotatraffic.go those that the stored traffic exceeds
 //	acls.go          rules: ACLs that lock out Terraform or everyone; authorizer.go reads ACLs as Kafka does

@@ -9,13 +9,13 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
-// otherTopicDefaults has the dynamic defaults for topics in Kafka 2.4 that are not in brokerKeys.
+// otherTopicDefaults has the dynamic defaults for topics up to Kafka 3.8 that are not in brokerKeys.
 var otherTopicDefaults = []string{
 	"compression.type", MinInSync, uncleanElection, flushInterval, "log.flush.interval.messages", "log.segment.delete.delay.ms",
-	"log.message.downconversion.enable",
+	"log.message.downconversion.enable", "compression.gzip.level", "compression.lz4.level", "compression.zstd.level",
 }
 
-// TopicDefaults returns those of a broker's configs that topics inherit, as far as Kafka 2.4 has them.
+// TopicDefaults returns those of a broker's configs that topics inherit, as far as Kafka 3.8 has them.
 func TopicDefaults(keys []string) []string {
 	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
 		for _, inherited := range brokerKeys {

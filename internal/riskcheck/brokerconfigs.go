@@ -22,6 +22,8 @@ type BrokerConfigs struct {
 	// Brokers has the named broker, or all live ones. Err says why the resource could not read them.
 	Brokers []Broker
 	Err     error
+	// Ignored are the keys that the resource writes and leaves out of Change, because the controller ignores them.
+	Ignored []string
 
 	earlier earlierChanges
 	// inheritance has the brokers and their edits, without a topic.
@@ -59,16 +61,18 @@ func (c *BrokerConfigs) record(f *Facts) {
 		return
 	}
 
-	c.inheritance = risk.Inheritance{Brokers: map[int32]risk.Layers{}, Planned: c.edit()}
+	c.earlier = f.planBrokerEdit(c.edit()).forWrite(c.Written)
+	c.inheritance = c.inheritanceWith(f, c.earlier)
+}
+
+// inheritanceWith returns the values of the brokers, with this change and the earlier ones as edits.
+func (c *BrokerConfigs) inheritanceWith(f *Facts, earlier earlierChanges) risk.Inheritance {
+	all := risk.Inheritance{Dialect: f.ConfigDialect(), Brokers: map[int32]risk.Layers{}, Planned: c.edit(), Others: earlier.ofBrokers}
 	for _, broker := range c.Brokers {
 		id, _ := broker.Entity.BrokerID()
-		c.inheritance.Brokers[id] = layersOf(broker.EntityConfigs).After(c.assumed())
+		all.Brokers[id] = layersOf(broker.EntityConfigs).After(c.assumed())
 	}
-
-	c.inheritance.Dialect = f.ConfigDialect()
-	c.earlier = f.planBrokerEdit(c.inheritance.Planned).forWrite(c.Written)
-	c.inheritance.Others = c.earlier.ofBrokers
-	c.inheritance = c.inheritance.Before(c.earlier.written.ofBrokers)
+	return all.Before(earlier.written.ofBrokers)
 }
 
 // object returns the name of the entity in accept_risks.
@@ -229,6 +233,27 @@ func forgottenTopicConfigs(_ context.Context, f *Facts, c *BrokerConfigs) []risk
 		return nil
 	}
 	return []risk.Finding{risk.ForgottenTopicConfigs(c.object(), c.Entity.String(), keys, certainly)}
+}
+
+// droppedHours needs no request, because the resource has read the brokers.
+func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding {
+	keys := risk.TopicDefaults(slices.Concat(c.Change.Keys(), c.Ignored))
+	may, certainly := f.kafka.DropsRetentionHours()
+	if len(keys) == 0 || !may || c.Err != nil {
+		return nil
+	}
+
+	change := risk.HoursChange{Object: c.object(), Title: c.Entity.String(), Keys: keys, IsCertain: certainly}
+	for _, broker := range c.Brokers {
+		retention, _ := kafkaapi.FindConfig(broker.Configs, "log.retention.ms")
+		if name := retention.Static().Name; name == "log.retention.hours" || name == "log.retention.minutes" {
+			id, _ := broker.Entity.BrokerID()
+			change.Brokers = append(change.Brokers, id)
+		}
+	}
+
+	// record skips the keys that have no other rule, but the earlier writes of an apply count for them as well.
+	return c.inheritanceWith(f, c.earlier.forWrite(c.Written)).DroppedHours(change)
 }
 
 func (c *BrokerConfigs) outageNotRead(err error) []risk.Finding {

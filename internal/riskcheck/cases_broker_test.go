@@ -17,6 +17,7 @@ func brokerCases() map[string]cases {
 		"default limits on records":              defaultLimitCases(),
 		"the default size of indexes":            defaultIndexCases(),
 		"a default on Kafka up to 2.4.0":         oldKafkaCases(),
+		"a retention in hours":                   hoursCases(),
 		"removed configs that come back":         returningCases(),
 	}
 }

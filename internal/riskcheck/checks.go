@@ -28,6 +28,7 @@ var checks = []check{
 	{"default limits on records", on(inheritedLimits), notes},
 	{"the default size of indexes", on(inheritedIndex), notes},
 	{"a default on Kafka up to 2.4.0", on(forgottenTopicConfigs), fails},
+	{"a retention in hours", on(droppedHours), fails},
 	{"removed configs that come back", on(returningConfigs), notes},
 
 	// TopicConfigs and BrokerConfigs in a plan, MinimumWrite in an apply

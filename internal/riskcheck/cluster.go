@@ -18,6 +18,7 @@ type cluster interface {
 	ConfigDialect() kafkaapi.ConfigDialect
 	CapsMinInSync() bool
 	ForgetsTopicConfigs() (may, certainly bool)
+	DropsRetentionHours() (may, certainly bool)
 
 	DescribeConfigs(ctx context.Context, entities []kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) []kafkaapi.EntityConfigs
 	PrefetchedConfigs(ctx context.Context, entity kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) kafkaapi.EntityConfigs

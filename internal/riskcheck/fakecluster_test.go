@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -33,8 +34,8 @@ type fakeCluster struct {
 	configDialect kafkaapi.ConfigDialect
 	features      map[string]int16
 	isUncapped    bool
-	// forgets has the results of ForgetsTopicConfigs.
-	forgets struct{ may, certainly bool }
+	// forgets has the results of ForgetsTopicConfigs, and dropsHours those of DropsRetentionHours.
+	forgets, dropsHours struct{ may, certainly bool }
 	// hidesUnknown says that Terraform may describe no other topics and transactional IDs than the existing ones.
 	hidesUnknown bool
 	// omitsOverridden says that the description of a topic lacks the values that its own configs override.
@@ -49,7 +50,9 @@ type fakeCluster struct {
 
 type fakeBroker struct {
 	configs risk.Values
-	isDown  bool
+	// static are the configs that only its own file has.
+	static risk.Values
+	isDown bool
 }
 
 // request is a kind of facts.
@@ -117,6 +120,10 @@ func (c *fakeCluster) ConfigDialect() kafkaapi.ConfigDialect { return c.configDi
 
 func (c *fakeCluster) ForgetsTopicConfigs() (may, certainly bool) {
 	return c.forgets.may, c.forgets.certainly
+}
+
+func (c *fakeCluster) DropsRetentionHours() (may, certainly bool) {
+	return c.dropsHours.may, c.dropsHours.certainly
 }
 
 func (c *fakeCluster) Identity(context.Context) kafkaapi.Identity {
@@ -226,12 +233,16 @@ func (c *fakeCluster) configsAt(broker int32, entity kafkaapi.Entity, options ka
 		}
 	}
 
+	static := risk.Values{}
+	maps.Copy(static, c.static)
+	maps.Copy(static, c.brokers[broker].static)
+
 	sources := []kafkaapi.Source{kafkaapi.SourceDynamicBroker, kafkaapi.SourceDynamicDefaultBroker, kafkaapi.SourceStaticBroker, kafkaapi.SourceDefault}
-	for i, values := range []risk.Values{c.brokers[broker].configs, c.defaults, c.static, kafkaDefaults} {
+	for i, values := range []risk.Values{c.brokers[broker].configs, c.defaults, static, kafkaDefaults} {
 		for brokerName, value := range values {
-			name, _ := risk.LayerKey(brokerName)
-			if entity.Type == kafkaapi.EntityBroker {
-				name = brokerName
+			name := strings.NewReplacer(".hours", ".ms", ".minutes", ".ms").Replace(brokerName)
+			if entity.Type != kafkaapi.EntityBroker {
+				name, _ = risk.LayerKey(name)
 			}
 			if !c.omitsOverridden || len(layers[name]) == 0 || layers[name][0].Source != kafkaapi.SourceDynamicTopic {
 				layers[name] = append(layers[name], layer(brokerName, value, sources[i]))
@@ -241,7 +252,8 @@ func (c *fakeCluster) configsAt(broker int32, entity kafkaapi.Entity, options ka
 
 	var configs []kafkaapi.Config
 	for _, name := range slices.Sorted(maps.Keys(layers)) {
-		config := kafkaapi.Config{Name: name, Value: layers[name][0].Value, Source: layers[name][0].Source}
+		first := layers[name][0]
+		config := kafkaapi.Config{Name: name, Value: milliseconds(first.Name, first.Value), Source: first.Source}
 		if options.Synonyms {
 			config.Synonyms = layers[name]
 		}

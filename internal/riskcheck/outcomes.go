@@ -17,7 +17,7 @@ func failures(change Change) (all []Change) {
 		}
 	case *BrokerConfigs:
 		for _, configs := range c.failures() {
-			all = append(all, &BrokerConfigs{Configs: configs, Brokers: c.Brokers, Err: c.Err})
+			all = append(all, &BrokerConfigs{Configs: configs, Brokers: c.Brokers, Err: c.Err, Ignored: c.Ignored})
 		}
 	case *Moves:
 		for _, configs := range (Configs{Written: c.written}).failures() {

@@ -15,14 +15,17 @@ import (
 )
 
 // hasRules reports whether any rule concerns a change. On old brokers, one concerns each default for topics.
-func (r rules) hasRules(change configset.Change) bool {
+func (r rules) hasRules(planned configs.Planned) bool {
 	mayForget, _ := r.Run.Kafka.ForgetsTopicConfigs()
-	return mayForget || riskcheck.HasBrokerRules(change)
+	mayDrop, certainlyDrops := r.Run.Kafka.DropsRetentionHours()
+	judgesHours := certainlyDrops || mayDrop && planned.Written == nil // an apply shows no notes
+
+	return mayForget || riskcheck.HasBrokerRules(planned.Change) || judgesHours && len(risk.TopicDefaults(planned.Change.Keys())) > 0
 }
 
 // Risks returns the change that Inspect checks.
 func (r rules) Risks(ctx context.Context, planned configs.Planned) []riskcheck.Change {
-	if !r.hasRules(planned.Change) {
+	if !r.hasRules(planned) {
 		return nil
 	}
 
@@ -40,6 +43,7 @@ func (r rules) riskChange(ctx context.Context, planned configs.Planned, brokers 
 	}
 
 	if slices.Contains(planned.Change.Keys(), keyUnclean) && r.ignoresUnclean(ctx, planned, concerned) {
+		change.Ignored = []string{keyUnclean}
 		change.Change.Set = maps.Clone(change.Change.Set)
 		delete(change.Change.Set, keyUnclean)
 		change.Change.Delete = slices.DeleteFunc(slices.Clone(change.Change.Delete), func(key string) bool { return key == keyUnclean })

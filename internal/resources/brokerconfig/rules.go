@@ -54,7 +54,7 @@ func UnresettableMinimum(ctx context.Context, run *runstate.Run) (string, error)
 // a broker will not use a value. It also reports the risks of the change.
 func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagnostics {
 	onlyRisks := planned.Destroys || planned.Incomplete
-	if onlyRisks && (!r.Run.ChecksRisks() || !r.hasRules(planned.Change)) {
+	if onlyRisks && (!r.Run.ChecksRisks() || !r.hasRules(planned)) {
 		return nil
 	}
 

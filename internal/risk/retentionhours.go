@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+)
+
+// defaultRetention is Kafka's 7 days, in milliseconds.
+const defaultRetention = 7 * 24 * 3_600_000
+
+// HoursChange is a change of TopicDefaults on Kafka 2.6 to 3.8. A broker then takes its retention only from
+// log.retention.ms, and has defaultRetention without that config (KAFKA-17584).
+type HoursChange struct {
+	Object, Title string
+	Keys          []string
+	// Brokers are those whose static retention is in hours or minutes.
+	Brokers []int32
+	// IsCertain is false if the brokers may be 3.7.2 or 3.8.1, which have the same requests as 3.7.0 and 3.8.0.
+	IsCertain bool
+}
+
+// DroppedHours returns the findings about the brokers that have no log.retention.ms after the planned edit. If that
+// takes the resets of two resources, the risk is that of the broker, whichever of them is planned last.
+func (c Inheritance) DroppedHours(change HoursChange) []Finding {
+	var alone []int32
+	var together []Finding
+	for _, id := range change.Brokers {
+		lacks := func(edits []Edit) bool { return !c.hasDynamicRetention(id, edits) }
+		judge := func(edits []Edit) []Effect {
+			if lacks(edits) {
+				return []Effect{{Risk: UnreadDataLoss}}
+			}
+			return nil
+		}
+
+		for edits := range added(c, id, judge, Effect.isSame) {
+			if len(edits) == 1 {
+				alone = append(alone, id)
+			} else if needsEach(edits, lacks) { // otherwise it is the risk of an earlier write
+				both := change
+				both.Object, both.Title = fmt.Sprint(ofBrokers, id), placesOf(edits)
+				together = append(together, c.hoursFindings(both, id)...)
+			}
+		}
+	}
+	return append(c.hoursFindings(change, alone...), together...)
+}
+
+func (c Inheritance) hasDynamicRetention(broker int32, edits []Edit) bool {
+	layers := c.Brokers[broker]
+	for _, e := range edits {
+		if e.Reaches(broker) {
+			layers = layers.After(e)
+		}
+	}
+
+	layers[StaticLevel] = nil
+	return layers.Has(retentionMs)
+}
+
+// hoursFindings returns a finding for the brokers whose static retention is longer than 7 days, and one for shorter.
+func (c Inheritance) hoursFindings(change HoursChange, brokers ...int32) (findings []Finding) {
+	var longer, shorter []string
+	for _, id := range brokers {
+		static := limitOf(c.Brokers[id][StaticLevel][retentionMs])
+		line := fmt.Sprintf("  %s: %s", brokerName(id), readable(retentionMs, strconv.FormatInt(static, 10)))
+		if static > defaultRetention {
+			longer = append(longer, line)
+		} else if static < defaultRetention {
+			shorter = append(shorter, line)
+		}
+	}
+
+	switch loss := change.detail(longer, "deletes older ones"); {
+	case len(longer) == 0:
+	case change.IsCertain:
+		summary := fmt.Sprintf("Configs of %s can cut the retention", change.Title)
+		findings = append(findings, Harm(UnreadDataLoss, change.Object, summary, loss))
+	default:
+		findings = append(findings, Note("Kafka may cut the retention to 7 days", loss))
+	}
+
+	if len(shorter) > 0 {
+		findings = append(findings, Note("Kafka may extend the retention to 7 days", change.detail(shorter, "its disks can fill")))
+	}
+	return findings
+}
+
+func (h HoursChange) detail(brokers []string, harm string) string {
+	detail := fmt.Sprintf("The change of %s concerns a default for topics: %s. After such a change, a broker without "+
+		"log.retention.ms ignores log.retention.hours and log.retention.minutes (KAFKA-17584). It keeps records for 7 days, "+
+		"and %s. It still reports its static retention:\n\n%s\n\n", h.Title, display.AllNames(h.Keys), harm, strings.Join(brokers, "\n"))
+
+	if !h.IsCertain {
+		detail += "Kafka 3.7.2 and 3.8.1 are fixed, but the provider cannot tell them from earlier releases of 3.7 and 3.8. "
+	}
+	return detail + `Follow "A retention in hours" in the guide "Kafka versions".`
+}
