@@ -60,6 +60,7 @@ var platforms = []platform{
 	{"3.9.2, KRaft", testbed.Options{Version: "3.9.2"}, []*api{registered}, "INVALID_CONFIG"},
 	{"3.9.2, ZooKeeper", testbed.Options{Version: "3.9.2", Mode: testbed.ZooKeeper}, []*api{registered}, "INVALID_CONFIG"},
 	{"3.7.2, KRaft", testbed.Options{Version: "3.7.2"}, []*api{registered}, "INVALID_CONFIG"},
+	{"3.6.2, ZooKeeper", testbed.Options{Version: "3.6.2", Mode: testbed.ZooKeeper}, []*api{registered}, "INVALID_CONFIG"},
 	{"3.0.2, KRaft", testbed.Options{Version: "3.0.2", Brokers: 2}, []*api{registered}, ""},
 	{"2.4.1, ZooKeeper", testbed.Options{Version: "2.4.1", Mode: testbed.ZooKeeper}, []*api{keyTypes, registered}, "INVALID_REQUEST"},
 	{"2.2.2, ZooKeeper", testbed.Options{Version: "2.2.2", Mode: testbed.ZooKeeper}, everything, "INVALID_REQUEST"},
@@ -75,9 +76,12 @@ type testCase struct {
 	instead func(*harness)
 	// core cases run with every test run.
 	core bool
+	// version limits the case to one version of Kafka, unless it is empty.
+	version string
 }
 
-// suites are the cases, keyed by resource. Broker cases are last, because they remove brokers.
+// suites are the cases, keyed by resource. Broker cases are the last on the platform's cluster,
+// because they remove brokers.
 var suites = []struct {
 	name  string
 	cases []testCase
@@ -93,6 +97,7 @@ var suites = []struct {
 	{name: "unhealthy replicas", cases: unhealthyCases, needsValidation: true},
 	{name: "kafka_broker_config", cases: brokerCases, needsValidation: true, repeatsMakeTest: true},
 	{name: "absent brokers", cases: absentBrokerCases, needsValidation: true},
+	{name: "retention in hours", cases: retentionCases, needsValidation: true},
 }
 
 // all reports whether all cases should run.
@@ -132,7 +137,7 @@ func runPlatform(t *testing.T, p platform, results *table) {
 			continue
 		}
 		for _, c := range suite.cases {
-			if !c.core && !all() {
+			if !c.core && !all() || c.version != "" && c.version != p.options.Version {
 				continue
 			}
 			t.Run(suite.name+"/"+c.name, func(t *testing.T) {

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package compat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
+)
+
+var retentionCases = []testCase{
+	{name: "the stop and its remedy", run: retentionInHours, version: "3.6.2"},
+}
+
+const (
+	day = 24 * time.Hour
+	// agedRecords is the number of records in each partition of agedTopic.
+	agedRecords = 20
+)
+
+// After a change of any default for topics, a broker without log.retention.ms ignores
+// log.retention.hours and keeps records for 7 days (KAFKA-17584).
+func retentionInHours(h *harness) {
+	// The other cases need the default retention, and brokers that do not delete old records.
+	options := h.platform.options
+	options.Brokers = 2
+	options.ServerProperties = configs{"log.retention.hours": "720", "log.retention.check.interval.ms": "500"}
+	h = newHarness(h.T, testbed.Own(h.T, options), h.platform)
+
+	topic, size := h.agedTopic(10*day), configs{"message.max.bytes": "2097152"}
+	ofAll, ofSecond := h.Resource(brokerType), h.Resource(brokerType)
+	h.Provider["fail_on_risks"] = []string{"unread_data_loss"}
+
+	// The plans stop, and their validation does not trigger the fault.
+	h.expectRetentionStop(h.Plan(ofAll, ofDefault(size)), "default", 1, 2)
+	h.expectRetentionStop(h.Plan(ofSecond, ofBroker(2, size)), "2", 2)
+	h.expectRecords("the plans", topic, agedRecords, agedRecords)
+
+	// Without the stop, broker 2 deletes its records and still reports the former retention.
+	h.Provider["accept_risks"] = []string{"unread_data_loss:broker/2"}
+	h.Apply(ofSecond, ofBroker(2, size))
+	h.expectRecords("the change of broker 2", topic, agedRecords, 0)
+	if hours := h.EffectiveConfig(2, "log.retention.hours"); hours != "720" {
+		h.Errorf("Broker 2 reports %s hours", hours)
+	}
+
+	// With log.retention.ms in the same write, broker 1 keeps its records and broker 2 recovers.
+	remedy := configs{"message.max.bytes": "2097152", "log.retention.ms": "2592000000"}
+	h.Apply(ofAll, ofDefault(remedy)).None(h)
+	h.ExpectConfigs(acctest.ClusterDefault, remedy)
+	h.Empty(ofAll, ofDefault(remedy))
+	h.Cluster.ProduceAged(h, topic, 1, agedRecords, 10*day)
+	h.expectRecords("the remedy", topic, agedRecords, agedRecords)
+
+	// A destroy resets log.retention.ms, so it stops again.
+	h.expectRetentionStop(h.Plan(ofAll, nil), "default", 1, 2)
+	h.expectRecords("the plan of the destroy", topic, agedRecords, agedRecords)
+
+	h.Provider["accept_risks"] = []string{"unread_data_loss:broker/default"}
+	h.Destroy(ofAll)
+	h.expectRecords("the destroy", topic, 0, 0)
+}
+
+// expectRetentionStop fails the test unless the plan stops for KAFKA-17584 and names these brokers.
+func (h *harness) expectRetentionStop(p *acctest.Plan, id string, brokers ...int) {
+	h.Helper()
+	stop := p.Diagnostics.One(h)
+	stop.Expect(h, "KAFKA-17584", "message.max.bytes", "A retention in hours", "Risk: unread_data_loss:broker/"+id)
+
+	for _, broker := range h.Cluster.Brokers() {
+		line := fmt.Sprintf("broker %d: 30 days", broker.ID)
+		if named := stop.Contains(line); named != slices.Contains(brokers, broker.ID) {
+			h.Errorf("The error contains %q: %t\n%s", line, named, stop)
+		}
+	}
+}
+
+// agedTopic returns a topic with records of this age. Partition 0 is on broker 1, and partition 1
+// is on broker 2.
+func (h *harness) agedTopic(age time.Duration) string {
+	h.Helper()
+	topic := h.Cluster.AssignedTopic(h, lists{{1}, {2}}...)
+	h.Cluster.ProduceAged(h, topic, 0, agedRecords, age)
+	h.Cluster.ProduceAged(h, topic, 1, agedRecords, age)
+	return topic
+}
+
+// expectRecords waits for a whole retention check of each broker. It then fails the test unless the
+// partitions have these numbers of records.
+func (h *harness) expectRecords(after, topic string, want ...int64) {
+	h.Helper()
+
+	// A check lists its logs first. So the loss of one new control topic shows that a check has
+	// begun, and the loss of the next one shows that this check has ended.
+	for range 2 {
+		control := h.agedTopic(40 * day)
+		h.WaitFor("the deletion of expired records", func(ctx context.Context) error {
+			return h.checkRecords(ctx, control, 0, 0)
+		})
+	}
+
+	if err := h.checkRecords(h.Context(), topic, want...); err != nil {
+		h.Fatalf("After %s: %v", after, err)
+	}
+}
+
+// checkRecords returns an error unless the partitions from 0 on have these numbers of records.
+func (h *harness) checkRecords(ctx context.Context, topic string, want ...int64) error {
+	admin := kadm.NewClient(h.Client)
+	starts, startErr := admin.ListStartOffsets(ctx, topic)
+	ends, endErr := admin.ListEndOffsets(ctx, topic)
+	if err := errors.Join(startErr, endErr, starts.Error(), ends.Error()); err != nil {
+		return err
+	}
+
+	got := make([]int64, len(ends[topic]))
+	for id, end := range ends[topic] {
+		got[id] = end.Offset - starts[topic][id].Offset
+	}
+	if !slices.Equal(got, want) {
+		return fmt.Errorf("the partitions of topic %s have %v records, want %v", topic, got, want)
+	}
+	return nil
+}
