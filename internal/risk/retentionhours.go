@@ -18,7 +18,7 @@ const defaultRetention = 7 * 24 * 3_600_000
 type HoursChange struct {
 	Object, Title string
 	Keys          []string
-	// Brokers are those whose static retention is in hours or minutes.
+	// Brokers are those without a static log.retention.ms.
 	Brokers []int32
 	// IsCertain is false if the brokers may be 3.7.2 or 3.8.1, which have the same requests as 3.7.0 and 3.8.0.
 	IsCertain bool
@@ -67,7 +67,12 @@ func (c Inheritance) hasDynamicRetention(broker int32, edits []Edit) bool {
 func (c Inheritance) hoursFindings(change HoursChange, brokers ...int32) (findings []Finding) {
 	var longer, shorter []string
 	for _, id := range brokers {
-		static := limitOf(c.Brokers[id][StaticLevel][retentionMs])
+		reported := c.Brokers[id][StaticLevel][retentionMs]
+		if reported == "" {
+			continue
+		}
+
+		static := limitOf(reported)
 		line := fmt.Sprintf("  %s: %s", brokerName(id), readable(retentionMs, strconv.FormatInt(static, 10)))
 		if static > defaultRetention {
 			longer = append(longer, line)

@@ -245,8 +245,8 @@ func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding 
 
 	change := risk.HoursChange{Object: c.object(), Title: c.Entity.String(), Keys: keys, IsCertain: certainly}
 	for _, broker := range c.Brokers {
-		retention, _ := kafkaapi.FindConfig(broker.Configs, "log.retention.ms")
-		if name := retention.Static().Name; name == "log.retention.hours" || name == "log.retention.minutes" {
+		const key = "log.retention.ms" // it has no synonyms while it is set at no level
+		if retention, _ := kafkaapi.FindConfig(broker.Configs, key); retention.Static().Name != key {
 			id, _ := broker.Entity.BrokerID()
 			change.Brokers = append(change.Brokers, id)
 		}

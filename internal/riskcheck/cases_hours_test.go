@@ -84,7 +84,8 @@ func hoursCases() cases {
 				given: given{kafka37, unequal}, change: setDefault(setsOff),
 				want: want{note("deletes older", "broker 1: 30 days", fixed), note("disks can fill", "broker 2: 1 day", fixed)},
 			},
-			"brokers": {given: month, change: unreadDefault(setsOff)},
+			"the retention": {given: given{kafka36, staticRetentions("hours=")}, change: setDefault(setsOff)},
+			"brokers":       {given: month, change: unreadDefault(setsOff)},
 		},
 	}
 }

@@ -257,6 +257,10 @@ func (c *fakeCluster) configsAt(broker int32, entity kafkaapi.Entity, options ka
 		if options.Synonyms {
 			config.Synonyms = layers[name]
 		}
+		if entity.Type == kafkaapi.EntityBroker && first.Name != name { // Kafka describes only the hours or minutes then
+			configs = append(configs, kafkaapi.Config{Name: first.Name, Value: first.Value, Source: first.Source})
+			config = kafkaapi.Config{Name: name, Source: kafkaapi.SourceDefault}
+		}
 		if len(options.Keys) == 0 || slices.Contains(options.Keys, name) {
 			configs = append(configs, config)
 		}

@@ -76,9 +76,10 @@ func (b *fakeBroker) describe(request *kmsg.DescribeConfigsRequest) kmsg.Respons
 			synonyms = slices.Insert(synonyms, 0, synonym{Name: name, Value: &own, Source: kmsg.ConfigSourceDynamicBrokerConfig})
 		}
 
-		config := kmsg.DescribeConfigsResponseResourceConfig{Name: name, Source: synonyms[0].Source, ConfigSynonyms: synonyms}
-		if synonyms[0].Name == name {
-			config.Value = synonyms[0].Value
+		// Kafka gives a log.retention.ms that is set at no level neither a value nor synonyms.
+		config := kmsg.DescribeConfigsResponseResourceConfig{Name: name, Source: kmsg.ConfigSourceDefaultConfig}
+		if first := synonyms[0]; first.Name == name {
+			config.Value, config.Source, config.ConfigSynonyms = first.Value, first.Source, synonyms
 		}
 		described.Configs = append(described.Configs, config)
 	}
