@@ -28,6 +28,7 @@
 //	groups.go         consumer groups; applications.go finds Kafka Streams and Kafka Connect among them
 //	index.go          the sizes of partitions, for the checks of a smaller index
 //	returning.go      whether a broker or the cluster default loses its last config
+//	retentionhours.go the brokers that have their retention only in hours or minutes
 //	authorizer.go     ACLs; uses.go finds the applications that run on their resources
 //	self.go           how brokers see Terraform
 package riskcheck
