@@ -142,7 +142,7 @@ func IsStoreKey(key string) bool {
 // listener, or false if none is similar enough. Of equally similar names it returns the first in
 // alphabetical order.
 func Nearest(name string, known []string) (string, bool) {
-	if other := counterpart(name); slices.Contains(known, other) {
+	if other := Counterpart(name); slices.Contains(known, other) {
 		return other, true
 	}
 
@@ -171,8 +171,8 @@ var brokerNames = map[string]string{
 	"segment.ms":                "log.roll.ms",
 }
 
-// counterpart returns the name that a broker config would have at a topic, or a topic config at a broker.
-func counterpart(name string) string {
+// Counterpart returns the name that a broker config would have at a topic, or a topic config at a broker.
+func Counterpart(name string) string {
 	for topic, broker := range brokerNames {
 		switch name {
 		case topic:
@@ -206,7 +206,7 @@ func InMilliseconds(name string, known []string) (string, bool) {
 
 	other := strings.TrimSuffix(name, path.Ext(name)) + ".ms"
 	if !slices.Contains(known, other) {
-		other = counterpart(other)
+		other = Counterpart(other)
 	}
 	return other, slices.Contains(known, other)
 }

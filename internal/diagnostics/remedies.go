@@ -168,7 +168,11 @@ func UseMilliseconds(key string, known []string) string {
 		return ""
 	}
 	unit, millis := configset.TimeUnit(key)
-	return fmt.Sprintf("Did you mean %q? Convert the value to milliseconds: 1 %s is %d. ", other, unit, millis)
+	hint := fmt.Sprintf("Did you mean %q? Convert the value to milliseconds: 1 %s is %d. ", other, unit, millis)
+	if name := strings.TrimPrefix(other, "log."); name == "retention.ms" || name == "local.retention.ms" {
+		hint += "For no limit, -1 stays -1. " // Kafka 3.6 reports -3600000 as no limit, and does not apply it
+	}
+	return hint
 }
 
 // UseFunction returns the sentences for a number with a unit, such as "7d", and a blank after them. They quote the value.

@@ -123,6 +123,26 @@ func TestHintForATimeInAnotherUnit(t *testing.T) {
 	}
 }
 
+// Kafka 3.6 reports -3600000 as no limit, and keeps 7 days. The other times have no value for no limit.
+func TestHintKeepsAnUnlimitedRetention(t *testing.T) {
+	for base, want := range map[string]bool{
+		"retention":                    true,
+		"log.retention":                true,
+		"local.retention":              true,
+		"log.local.retention":          true,
+		"delete.retention":             false,
+		"log.cleaner.delete.retention": false,
+		"log.roll":                     false,
+	} {
+		for _, unit := range []string{".hours", ".minutes"} {
+			got := UseMilliseconds(base+unit, []string{base + ".ms"})
+			if got == "" || strings.HasSuffix(got, ". For no limit, -1 stays -1. ") != want {
+				t.Errorf("%s: %q", base+unit, got)
+			}
+		}
+	}
+}
+
 // With only one of the successors, the limit on old or on future timestamps would be lost.
 func TestHintForTheConfigThatKafka4HasSplit(t *testing.T) {
 	const removed = "message.timestamp.difference.max.ms"

@@ -115,18 +115,24 @@ func judgeKeys(planned configs.Planned, brokers described) diag.Diagnostics {
 	types := brokers.types()
 	for _, key := range planned.Plain {
 		at := diagnostics.KeyPath("config", key, slices.Values(planned.Plain))
+		unknownName := fmt.Sprintf("No broker knows the config %q of %s", key, planned.Entity)
+		other := configset.Counterpart(key)
+		otherType, knowsOther := types[other]
+
 		switch t, known := configset.BrokerKeyType(key, types); {
+		case t == configset.Password && knowsOther && otherType != configset.Password: // brokers hide each unknown name of their file
+			diags.AddAttributeError(at, unknownName,
+				fmt.Sprintf("Kafka ignores %s on a broker, even in server.properties. Did you mean %q?", key, other))
 		case t == configset.Password:
 			diags.AddAttributeError(at, fmt.Sprintf("Config %q of %s is a secret", key, planned.Entity),
 				fmt.Sprintf("Brokers hide the value of %s, and Terraform would show it. Declare it in sensitive_config. To keep it out of the state, use sensitive_config_wo.", key))
 		case !known && planned.Validation != runstate.ValidationOff:
-			summary := fmt.Sprintf("No broker knows the config %q of %s", key, planned.Entity)
 			detail := "A broker stores any key, and hides those that it does not know, so a mistyped one would have no effect and never be found. " +
 				diagnostics.DidYouMean(key, slices.Collect(maps.Keys(types))) + "Declare keys of plug-ins in a sensitive map, because Kafka hides their values."
 			if planned.Validation == runstate.ValidationWarn {
-				diags.AddAttributeWarning(at, summary, detail)
+				diags.AddAttributeWarning(at, unknownName, detail)
 			} else {
-				diags.AddAttributeError(at, summary, detail)
+				diags.AddAttributeError(at, unknownName, detail)
 			}
 		}
 	}

@@ -112,6 +112,38 @@ func TestUnknownAndSecretKeysOfThePlainMapAreReported(t *testing.T) {
 	}
 }
 
+// Brokers hide each name in their file that they do not know, like the password of a plug-in.
+func TestNameOfATopicConfigInTheFileIsNoSecret(t *testing.T) {
+	known := []kafkaapi.Config{
+		{Name: "log.retention.ms", Type: kafkaapi.TypeLong},
+		{Name: "message.max.bytes", Type: kafkaapi.TypeInt},
+		{Name: "compression.type"}, // before Kafka 2.6
+		{Name: "log.shipper.token", Sensitive: true, Source: kafkaapi.SourceStaticBroker},
+	}
+	const secret = "Declare it in sensitive_config"
+
+	for key, want := range map[string]string{
+		"retention.ms":         `Did you mean "log.retention.ms"?`,
+		"max.message.bytes":    `Did you mean "message.max.bytes"?`,
+		"log.compression.type": `Did you mean "compression.type"?`,
+		"my.plugin.password":   secret,
+		"shipper.token":        secret,
+	} {
+		inFile := kafkaapi.Config{Name: key, Sensitive: true, Source: kafkaapi.SourceStaticBroker}
+		brokers := described{{Entity: kafkaapi.BrokerEntity(1), Configs: append([]kafkaapi.Config{inFile}, known...)}}
+
+		for _, validation := range []runstate.PlanValidation{"error", "warn", "off"} {
+			got := judgeKeys(configs.Planned{Entity: kafkaapi.ClusterDefault(), Plain: []string{key}, Validation: validation}, brokers)
+			if len(got) != 1 || !got.HasError() {
+				t.Fatalf("%s, %s: not one error: %v", key, validation, got)
+			}
+			if detail := got[0].Detail(); !strings.Contains(detail, want) || strings.Contains(detail, "sensitive") != (want == secret) {
+				t.Errorf("%s, %s: %s", key, validation, detail)
+			}
+		}
+	}
+}
+
 func TestBrokerThatIsDownIsNotBlamedOnTheChange(t *testing.T) {
 	planned := configs.Planned{Entity: kafkaapi.BrokerEntity(2)}
 	detail := notInspected(planned, &kafkaapi.BrokerError{Broker: 2, Live: []int32{1}}).Detail()

@@ -192,7 +192,7 @@ func TestRejectedDestroySaysToDestroyTheBrokerFirst(t *testing.T) {
 
 func TestEachRejectedTimeGetsItsHint(t *testing.T) {
 	const want = `For log.roll.hours: Did you mean "log.roll.ms"? Convert the value to milliseconds: 1 hour is 3600000. ` +
-		`For log.retention.minutes: Did you mean "log.retention.ms"? Convert the value to milliseconds: 1 minute is 60000. `
+		`For log.retention.minutes: Did you mean "log.retention.ms"? Convert the value to milliseconds: 1 minute is 60000. For no limit, -1 stays -1. `
 	brokers := described{situation{static: "log.roll.ms=1 log.retention.ms=1"}.broker()}
 
 	for _, notation := range []string{"[%s]", "Set(%s)", "HashSet(%s)"} {

@@ -85,7 +85,7 @@ func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 	case o.planning:
 		o.diags.AddWarning(fmt.Sprintf("Undeclared configs of %s will be reset", o.Entity),
 			"These configs are set and not declared, so apply resets them to their inherited values:\n\n"+list+
-				"\n\nDeclare them to keep them, or name them in unmanaged_keys to leave them alone."+caution)
+				"\n\nTo keep them, declare them for only this instance, or name them in unmanaged_keys."+caution)
 	default:
 		o.diags.AddWarning(fmt.Sprintf("More undeclared configs of %s were reset", o.Entity),
 			"These configs were set after the plan. Apply reset them to their inherited values:\n\n"+list)

@@ -33,7 +33,7 @@ func TestCreateWarnsOfUndeclaredConfigsAndResetsThem(t *testing.T) {
 	p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "03600000", "max.message.bytes": "100000", "cleanup.policy": "compact"}))
 	want := acctest.Diagnostic{Warning: true, Summary: fmt.Sprintf("Undeclared configs of topic %q will be reset", b.topic),
 		Detail: "These configs are set and not declared, so apply resets them to their inherited values:\n\n  flush.ms = \"5000\"\n\n" +
-			"Declare them to keep them, or name them in unmanaged_keys to leave them alone."}
+			"To keep them, declare them for only this instance, or name them in unmanaged_keys."}
 	if got := p.Diagnostics.OneWarning(t); got != want {
 		t.Errorf("%s\nwant %s", got, want)
 	}
