@@ -4,6 +4,7 @@ package risk
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +13,11 @@ import (
 
 // defaultRetention is Kafka's 7 days, in milliseconds.
 const defaultRetention = 7 * 24 * 3_600_000
+
+const (
+	hoursAreFixed = "Kafka 3.7.2 and 3.8.1 are fixed, but the provider cannot tell them from earlier releases of 3.7 and 3.8. "
+	hoursRemedy   = `Follow "A retention in hours" in the guide "Kafka versions".`
+)
 
 // HoursChange is a change of TopicDefaults on Kafka 2.6 to 3.8. A broker then takes its retention only from
 // log.retention.ms, and has defaultRetention without that config (KAFKA-17584).
@@ -51,6 +57,29 @@ func (c Inheritance) DroppedHours(change HoursChange) []Finding {
 	return append(c.hoursFindings(change, alone...), together...)
 }
 
+// LostHours returns a note about the brokers that may delete records early, because the change has been made.
+// lacksOthers says that it also concerns brokers that were not read.
+func (c Inheritance) LostHours(change HoursChange, lacksOthers bool) []Finding {
+	isProtected := func(id int32) bool { return c.hasDynamicRetention(id, nil) }
+	longer, _ := c.staticRetentions(slices.DeleteFunc(slices.Clone(change.Brokers), isProtected))
+	if len(longer) == 0 {
+		return nil
+	}
+
+	detail := fmt.Sprintf("A default for topics was changed in %s: %s. After such a change, a broker without log.retention.ms "+
+		"can ignore log.retention.hours and log.retention.minutes, and delete records after 7 days (KAFKA-17584). "+
+		"It still reports its static retention:\n\n%s\n\n", change.Title, display.AllNames(change.Keys), strings.Join(longer, "\n"))
+	if lacksOthers {
+		detail += "Other brokers were not checked, and can have the same fault.\n\n"
+	}
+	if !change.IsCertain {
+		detail += hoursAreFixed
+	}
+
+	summary := fmt.Sprintf("Configs of %s may have cut the retention to 7 days", change.Title)
+	return []Finding{Note(summary, detail+"Do not just remove the config or restart. "+hoursRemedy)}
+}
+
 func (c Inheritance) hasDynamicRetention(broker int32, edits []Edit) bool {
 	layers := c.Brokers[broker]
 	for _, e := range edits {
@@ -63,9 +92,8 @@ func (c Inheritance) hasDynamicRetention(broker int32, edits []Edit) bool {
 	return layers.Has(retentionMs)
 }
 
-// hoursFindings returns a finding for the brokers whose static retention is longer than 7 days, and one for shorter.
-func (c Inheritance) hoursFindings(change HoursChange, brokers ...int32) (findings []Finding) {
-	var longer, shorter []string
+// staticRetentions returns a line for each broker whose static retention is longer than 7 days, or shorter.
+func (c Inheritance) staticRetentions(brokers []int32) (longer, shorter []string) {
 	for _, id := range brokers {
 		reported := c.Brokers[id][StaticLevel][retentionMs]
 		if reported == "" {
@@ -80,6 +108,12 @@ func (c Inheritance) hoursFindings(change HoursChange, brokers ...int32) (findin
 			shorter = append(shorter, line)
 		}
 	}
+	return longer, shorter
+}
+
+// hoursFindings returns a finding for the brokers whose static retention is longer than 7 days, and one for shorter.
+func (c Inheritance) hoursFindings(change HoursChange, brokers ...int32) (findings []Finding) {
+	longer, shorter := c.staticRetentions(brokers)
 
 	switch loss := change.detail(longer, "deletes older ones"); {
 	case len(longer) == 0:
@@ -102,7 +136,7 @@ func (h HoursChange) detail(brokers []string, harm string) string {
 		"and %s. It still reports its static retention:\n\n%s\n\n", h.Title, display.AllNames(h.Keys), harm, strings.Join(brokers, "\n"))
 
 	if !h.IsCertain {
-		detail += "Kafka 3.7.2 and 3.8.1 are fixed, but the provider cannot tell them from earlier releases of 3.7 and 3.8. "
+		detail += hoursAreFixed
 	}
-	return detail + `Follow "A retention in hours" in the guide "Kafka versions".`
+	return detail + hoursRemedy
 }

@@ -23,6 +23,8 @@ const (
 	day = 24 * time.Hour
 	// agedRecords is the number of records in each partition of agedTopic.
 	agedRecords = 20
+	// lostRetention is in the summary of the warning after a write and in a refresh.
+	lostRetention = "may have cut the retention to 7 days"
 )
 
 // After a change of any default for topics, a broker without log.retention.ms ignores
@@ -45,7 +47,8 @@ func retentionInHours(h *harness) {
 
 	// Without the stop, broker 2 deletes its records and still reports the former retention.
 	h.Provider["accept_risks"] = []string{"unread_data_loss:broker/2"}
-	h.Apply(ofSecond, ofBroker(2, size))
+	h.Apply(ofSecond, ofBroker(2, size)).BesidesWarning(h, lostRetention, "message.max.bytes", "broker 2: 30 days")
+	h.Walk().Refresh(ofSecond).OneWarning(h).Expect(h, lostRetention, "message.max.bytes", "broker 2: 30 days")
 	h.expectRecords("the change of broker 2", topic, agedRecords, 0)
 	if hours := h.EffectiveConfig(2, "log.retention.hours"); hours != "720" {
 		h.Errorf("Broker 2 reports %s hours", hours)
@@ -56,6 +59,8 @@ func retentionInHours(h *harness) {
 	h.Apply(ofAll, ofDefault(remedy)).None(h)
 	h.ExpectConfigs(acctest.ClusterDefault, remedy)
 	h.Empty(ofAll, ofDefault(remedy))
+	h.Walk().Refresh(ofAll).None(h)
+	h.Walk().Refresh(ofSecond).None(h)
 	h.Cluster.ProduceAged(h, topic, 1, agedRecords, 10*day)
 	h.expectRecords("the remedy", topic, agedRecords, agedRecords)
 
@@ -64,7 +69,7 @@ func retentionInHours(h *harness) {
 	h.expectRecords("the plan of the destroy", topic, agedRecords, agedRecords)
 
 	h.Provider["accept_risks"] = []string{"unread_data_loss:broker/default"}
-	h.Destroy(ofAll)
+	h.Destroy(ofAll).BesidesWarning(h, lostRetention, "broker 1: 30 days", "broker 2: 30 days")
 	h.expectRecords("the destroy", topic, 0, 0)
 }
 

@@ -3,8 +3,9 @@
 package brokerconfig_test
 
 import (
+	"maps"
 	"slices"
-	"strings"
+	"strconv"
 	"sync/atomic"
 	"testing"
 
@@ -15,20 +16,51 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-// fakeBroker is broker 0. It stores its own configs, and has log.retention.hours=720 in its file.
+// retentionNames are synonyms, and the first one that is set wins.
+var retentionNames = []string{"log.retention.ms", "log.retention.minutes", "log.retention.hours"}
+
+var fakeDefaults = configs{
+	"compression.gzip.level":            "-1",
+	"compression.type":                  "producer",
+	"leader.replication.throttled.rate": "9223372036854775807",
+	"log.cleaner.threads":               "1",
+	"process.roles":                     "broker",
+	"unclean.leader.election.enable":    "false",
+}
+
+func hours(count string) configs { return configs{"log.retention.hours": count} }
+
+// fakeBroker describes and stores the configs of the brokers from 0 on, and of the cluster default.
 type fakeBroker struct {
 	*acctest.Terraform
-	own configs
+	cluster *kfake.Cluster
+	// files and dynamic have the configs by the ID of the broker, which is empty for the cluster default.
+	files, dynamic map[string]configs
 	// reads counts the requests for its configs.
 	reads atomic.Int32
 }
 
-// startFakeBroker offers the requests of a version of Kafka, apart from those that it lacks.
+// startFakeBroker starts broker 0, with log.retention.hours=720 in its file.
 func startFakeBroker(t *testing.T, version *kversion.Versions, lacks ...kmsg.Key) *fakeBroker {
 	t.Helper()
-	cluster := kfake.MustCluster(kfake.NumBrokers(1))
+	return startFakeBrokers(t, []configs{hours("720")}, version, lacks...)
+}
+
+// startFakeBrokers starts a broker for each file. They offer the requests of a version of Kafka, apart from those that it lacks.
+func startFakeBrokers(t *testing.T, files []configs, version *kversion.Versions, lacks ...kmsg.Key) *fakeBroker {
+	t.Helper()
+	cluster := kfake.MustCluster(kfake.NumBrokers(len(files)))
 	t.Cleanup(cluster.Close)
-	b := &fakeBroker{own: configs{}, Terraform: acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs(), "plan_validation": "off"})}
+
+	b := &fakeBroker{
+		Terraform: acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs(), "plan_validation": "off"}),
+		cluster:   cluster,
+		files:     map[string]configs{},
+		dynamic:   map[string]configs{"": {}},
+	}
+	for id, file := range files {
+		b.files[strconv.Itoa(id)], b.dynamic[strconv.Itoa(id)] = file, configs{}
+	}
 
 	version.SetMaxKeyVersion(int16(kmsg.DescribeQuorum), 0) // kversion has it only for some versions
 	var offered []kmsg.ApiVersionsResponseApiKey
@@ -55,44 +87,59 @@ func startFakeBroker(t *testing.T, version *kversion.Versions, lacks ...kmsg.Key
 }
 
 func (b *fakeBroker) describe(request *kmsg.DescribeConfigsRequest) kmsg.Response {
-	type synonym = kmsg.DescribeConfigsResponseResourceConfigConfigSynonym
 	b.reads.Add(1)
 
-	described := kmsg.DescribeConfigsResponseResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "0"}
-	described.Configs = []kmsg.DescribeConfigsResponseResourceConfig{
-		{Name: "log.retention.hours", Value: new("720"), Source: kmsg.ConfigSourceStaticBrokerConfig},
-	}
-	for static, value := range (configs{
-		"compression.gzip.level":         "-1",
-		"compression.type":               "producer",
-		"log.cleaner.threads":            "1",
-		"log.retention.hours":            "720",
-		"process.roles":                  "broker",
-		"unclean.leader.election.enable": "false",
-	}) {
-		name := strings.Replace(static, ".hours", ".ms", 1)
-		synonyms := []synonym{{Name: static, Value: &value, Source: kmsg.ConfigSourceStaticBrokerConfig}}
-		if own, isSet := b.own[name]; isSet {
-			synonyms = slices.Insert(synonyms, 0, synonym{Name: name, Value: &own, Source: kmsg.ConfigSourceDynamicBrokerConfig})
+	response := &kmsg.DescribeConfigsResponse{Version: request.Version}
+	for _, asked := range request.Resources {
+		described := kmsg.DescribeConfigsResponseResource{ResourceType: asked.ResourceType, ResourceName: asked.ResourceName}
+		for _, name := range slices.Concat(slices.Collect(maps.Keys(fakeDefaults)), retentionNames) {
+			if config := b.config(asked.ResourceName, name); asked.ResourceName != "" || config.Source == kmsg.ConfigSourceDynamicDefaultBrokerConfig {
+				described.Configs = append(described.Configs, config)
+			}
 		}
+		response.Resources = append(response.Resources, described)
+	}
+	return response
+}
 
-		// Kafka gives a log.retention.ms that is set at no level neither a value nor synonyms.
-		config := kmsg.DescribeConfigsResponseResourceConfig{Name: name, Source: kmsg.ConfigSourceDefaultConfig}
-		if first := synonyms[0]; first.Name == name {
-			config.Value, config.Source, config.ConfigSynonyms = first.Value, first.Source, synonyms
-		}
-		described.Configs = append(described.Configs, config)
+// config describes one config of a broker, or of the cluster default if broker is empty.
+func (b *fakeBroker) config(broker, name string) kmsg.DescribeConfigsResponseResourceConfig {
+	names := []string{name}
+	if i := slices.Index(retentionNames, name); i >= 0 {
+		names = retentionNames[i:]
 	}
-	return &kmsg.DescribeConfigsResponse{Version: request.Version, Resources: []kmsg.DescribeConfigsResponseResource{described}}
+
+	var synonyms []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym
+	add := func(level configs, source kmsg.ConfigSource) {
+		for _, name := range names {
+			if value, isSet := level[name]; isSet {
+				synonyms = append(synonyms, kmsg.DescribeConfigsResponseResourceConfigConfigSynonym{Name: name, Value: &value, Source: source})
+			}
+		}
+	}
+	if broker != "" {
+		add(b.dynamic[broker], kmsg.ConfigSourceDynamicBrokerConfig)
+	}
+	add(b.dynamic[""], kmsg.ConfigSourceDynamicDefaultBrokerConfig)
+	add(b.files[broker], kmsg.ConfigSourceStaticBrokerConfig)
+	add(fakeDefaults, kmsg.ConfigSourceDefaultConfig)
+
+	// Kafka gives a log.retention.ms that is set at no level neither a value nor synonyms.
+	config := kmsg.DescribeConfigsResponseResourceConfig{Name: name, Source: kmsg.ConfigSourceDefaultConfig}
+	if len(synonyms) > 0 && synonyms[0].Name == name {
+		config.Value, config.Source, config.ConfigSynonyms = synonyms[0].Value, synonyms[0].Source, synonyms
+	}
+	return config
 }
 
 func (b *fakeBroker) alter(request *kmsg.IncrementalAlterConfigsRequest) kmsg.Response {
+	entity := request.Resources[0].ResourceName
 	for _, config := range request.Resources[0].Configs {
-		delete(b.own, config.Name)
+		delete(b.dynamic[entity], config.Name)
 		if config.Op == kmsg.IncrementalAlterConfigOpSet {
-			b.own[config.Name] = *config.Value
+			b.dynamic[entity][config.Name] = *config.Value
 		}
 	}
-	altered := kmsg.IncrementalAlterConfigsResponseResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "0"}
+	altered := kmsg.IncrementalAlterConfigsResponseResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: entity}
 	return &kmsg.IncrementalAlterConfigsResponse{Version: request.Version, Resources: []kmsg.IncrementalAlterConfigsResponseResource{altered}}
 }

@@ -49,7 +49,19 @@ func TestVersionsThatDropARetentionInHours(t *testing.T) {
 			b := startFakeBroker(t, tt.version, tt.lacks...)
 			r := b.Resource(typeName)
 			create := b.Plan(r, compressed())
-			b.ApplyPlan(create).None(t)
+			applied, refreshed := b.ApplyPlan(create), b.Walk().Refresh(r)
+
+			switch tt.says {
+			case hoursRisk:
+				expectLostHours(t, applied, lostOfBroker0)
+				expectLostHours(t, refreshed, lostOfBroker0)
+			case note:
+				applied.OneWarning(t).Expect(t, lostHours, "broker 0: 30 days", note)
+				refreshed.None(t)
+			default:
+				applied.None(t)
+				refreshed.None(t)
+			}
 
 			b.reads.Store(0)
 			for _, said := range []acctest.Diagnostics{create.Diagnostics, b.Walk().Plan(r, nil).Diagnostics} {

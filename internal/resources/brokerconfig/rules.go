@@ -3,6 +3,7 @@
 package brokerconfig
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -183,6 +184,15 @@ type described []kafkaapi.EntityConfigs
 // describe returns the configs that the concerned brokers report: the named broker, or all live
 // ones for the cluster default. It skips one of several that stops answering.
 func (r rules) describe(ctx context.Context, entity kafkaapi.Entity) (described, error) {
+	brokers, err := r.describePartly(ctx, entity)
+	if err != nil {
+		return nil, err
+	}
+	return brokers, nil
+}
+
+// describePartly is describe, but with the error of one broker it still returns the responses of the others.
+func (r rules) describePartly(ctx context.Context, entity kafkaapi.Entity) (described, error) {
 	entities := []kafkaapi.Entity{entity}
 	if entity == kafkaapi.ClusterDefault() {
 		cluster, err := r.Run.Kafka.Cluster(ctx)
@@ -195,7 +205,7 @@ func (r rules) describe(ctx context.Context, entity kafkaapi.Entity) (described,
 		}
 	}
 	var responses described
-	var away error
+	var away, failed error
 	for _, response := range r.Run.Kafka.DescribeConfigs(ctx, entities, kafkaapi.DescribeConfigsOptions{Synonyms: true}) {
 		switch {
 		case response.Err == nil:
@@ -203,13 +213,13 @@ func (r rules) describe(ctx context.Context, entity kafkaapi.Entity) (described,
 		case errors.Is(response.Err, kafkaapi.ErrBrokerUnavailable):
 			away = response.Err
 		default:
-			return nil, response.Err
+			failed = cmp.Or(failed, response.Err)
 		}
 	}
 	if len(responses) == 0 {
-		return nil, away
+		return nil, cmp.Or(failed, away)
 	}
-	return responses, nil
+	return responses, failed
 }
 
 // types are the value types of all names that any of the brokers knows; a secret's is PASSWORD.

@@ -5,6 +5,7 @@ package brokerconfig
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // isStale reports whether the effective value of a config is not that of the topmost layer.
@@ -30,15 +32,30 @@ func isStale(c kafkaapi.Config) bool {
 }
 
 // Describe reads the configs with one request, and warns if the broker that responds stores one value and uses another,
-// or cannot start with one.
+// cannot start with one, or may have lost its retention.
 func (r rules) Describe(ctx context.Context, entity kafkaapi.Entity, hidden []string) (kafkaapi.EntityConfigs, diag.Diagnostics) {
+	var own, broker kafkaapi.EntityConfigs
 	if entity == kafkaapi.ClusterDefault() {
-		defaults, broker := r.Run.Kafka.DescribeClusterDefault(ctx)
-		return defaults, append(warnStale(entity, broker, hidden), configs.WarnStoredObstacles(entity, broker, hidden)...)
+		own, broker = r.Run.Kafka.DescribeClusterDefault(ctx)
+	} else {
+		own, _ = r.Defaults.Describe(ctx, entity, hidden)
+		broker = own
 	}
 
-	broker, _ := r.Defaults.Describe(ctx, entity, hidden)
-	return broker, append(warnStale(entity, broker, hidden), configs.WarnStoredObstacles(entity, broker, hidden)...)
+	diags := append(warnStale(entity, broker, hidden), configs.WarnStoredObstacles(entity, broker, hidden)...)
+	if _, certainly := r.Run.Kafka.DropsRetentionHours(); certainly { // the fixed 3.7.2 and 3.8.1 would get a lasting false alarm
+		taken := kafkaapi.EntityConfigs{Entity: entity, Configs: broker.Configs}.OwnValues()
+		diags.Append(r.warnLostHours(entity, slices.Sorted(maps.Keys(taken)), described{broker}, entity != broker.Entity)...)
+	}
+	return own, diags
+}
+
+// warnLostHours returns riskcheck.LostHours as a plain warning, because a stop would block the remedy.
+func (r rules) warnLostHours(entity kafkaapi.Entity, keys []string, brokers described, lacksOthers bool) (diags diag.Diagnostics) {
+	for _, note := range riskcheck.LostHours(r.Run.Kafka, entity, keys, brokers, lacksOthers) {
+		diags.AddWarning(note.Summary, note.Detail)
+	}
+	return diags
 }
 
 // warnStale warns about the dynamic configs that a broker does not use. It shows only values of the entity, because
@@ -89,24 +106,31 @@ func (r rules) BeforeWrite(ctx context.Context, planned configs.Planned) configs
 // confirmValues warns of values that stay old although the set is as written: some keys keep their
 // running value until a restart, and a cluster default that one broker could take may be beyond
 // another. A broker's effective value has to be that of the first layer which holds the key.
+// It also warns of a retention that the change may have cut.
 func (r rules) confirmValues(ctx context.Context, entity kafkaapi.Entity, change configset.Change) diag.Diagnostics {
 	ctx, cancel := context.WithTimeout(ctx, effectTime)
 	defer cancel()
 	var stale []string
+	var first described // the timeout can cut a later reading short
 	err := poll.Until(ctx, firstPause, lastPause, func() (bool, error) {
-		brokers, err := r.describe(ctx, entity)
+		brokers, err := r.describePartly(ctx, entity)
+		if first == nil {
+			first = brokers
+		}
 		if err != nil {
 			return false, err
 		}
 		stale = notInForce(change, brokers)
 		return len(stale) == 0, nil
 	})
+
+	diags := r.warnLostHours(entity, change.Keys(), first, false)
 	if err == nil || ctx.Err() == nil || len(stale) == 0 {
-		return nil // in effect; or the write itself is confirmed, and nothing more can be said
+		return diags // in effect; or the write itself is confirmed, and nothing more can be said
 	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Some configs of %s are not in effect yet", entity),
+	return append(diags, diag.NewWarningDiagnostic(fmt.Sprintf("Some configs of %s are not in effect yet", entity),
 		"Kafka stored the configs, but these brokers still use another value:\n\n"+strings.Join(stale, "\n")+
-			"\n\nSome configs take effect only when the broker restarts. A broker may also reject a value that another one accepted. Its log has the reason.")}
+			"\n\nSome configs take effect only when the broker restarts. A broker may also reject a value that another one accepted. Its log has the reason."))
 }
 
 // notInForce has a line for each broker and key of the change whose effective value is not that of
