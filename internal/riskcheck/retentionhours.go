@@ -12,18 +12,9 @@ import (
 
 // droppedHours needs no request, because the resource has read the brokers.
 func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding {
-	keys := risk.TopicDefaults(slices.Concat(c.Change.Keys(), c.Ignored))
-	may, certainly := f.kafka.DropsRetentionHours()
-	if len(keys) == 0 || !may || c.Err != nil {
+	change, mayDrop := c.hoursChange(f, slices.Concat(c.Change.Keys(), c.Ignored))
+	if !mayDrop || c.Err != nil {
 		return nil
-	}
-
-	change := risk.HoursChange{Object: c.object(), Title: c.Entity.String(), Keys: keys, IsCertain: certainly}
-	for _, broker := range c.Brokers {
-		if lacksStaticMilliseconds(broker.EntityConfigs) {
-			id, _ := broker.Entity.BrokerID()
-			change.Brokers = append(change.Brokers, id)
-		}
 	}
 
 	// record skips the keys that have no other rule, but the earlier writes of an apply count for them as well.
@@ -33,25 +24,29 @@ func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding 
 // LostHours returns a note if these keys of an entity may have cut the retention of brokers already. It sends no
 // request. lacksOthers is that of risk.Inheritance.LostHours.
 func LostHours(kafka *kafkaapi.Client, entity kafkaapi.Entity, keys []string, brokers []kafkaapi.EntityConfigs, lacksOthers bool) []risk.Finding {
-	may, certainly := kafka.DropsRetentionHours()
-	change := risk.HoursChange{Title: entity.String(), Keys: risk.TopicDefaults(keys), IsCertain: certainly}
-	if len(change.Keys) == 0 || !may {
+	f, reported := NewFacts(kafka, Settings{}), &BrokerConfigs{Configs: Configs{Entity: entity}}
+	for _, broker := range brokers {
+		reported.Brokers = append(reported.Brokers, Broker{EntityConfigs: broker})
+	}
+
+	change, mayDrop := reported.hoursChange(f, keys)
+	if !mayDrop {
 		return nil
 	}
-
-	reported := risk.Inheritance{Brokers: map[int32]risk.Layers{}}
-	for _, broker := range brokers {
-		if lacksStaticMilliseconds(broker) {
-			id, _ := broker.Entity.BrokerID()
-			change.Brokers = append(change.Brokers, id)
-			reported.Brokers[id] = layersOf(broker)
-		}
-	}
-	return reported.LostHours(change, lacksOthers)
+	return reported.inheritanceWith(f, earlierChanges{}).LostHours(change, lacksOthers)
 }
 
-func lacksStaticMilliseconds(broker kafkaapi.EntityConfigs) bool {
-	const key = "log.retention.ms" // it has no synonyms while it is set at no level
-	retention, _ := kafkaapi.FindConfig(broker.Configs, key)
-	return retention.Static().Name != key
+// hoursChange describes a change of these keys, and reports whether it can cause KAFKA-17584 on this version of Kafka.
+func (c *BrokerConfigs) hoursChange(f *Facts, keys []string) (risk.HoursChange, bool) {
+	may, certainly := f.kafka.DropsRetentionHours()
+	change := risk.HoursChange{Object: c.object(), Title: c.Entity.String(), Keys: risk.TopicDefaults(keys), IsCertain: certainly}
+
+	for _, broker := range c.Brokers {
+		const key = "log.retention.ms" // it has no synonyms while it is set at no level
+		if retention, _ := kafkaapi.FindConfig(broker.Configs, key); retention.Static().Name != key {
+			id, _ := broker.Entity.BrokerID()
+			change.Brokers = append(change.Brokers, id)
+		}
+	}
+	return change, may && len(change.Keys) > 0
 }

@@ -36,6 +36,8 @@ type fakeBroker struct {
 	cluster *kfake.Cluster
 	// files and dynamic have the configs by the ID of the broker, which is empty for the cluster default.
 	files, dynamic map[string]configs
+	// keepsDefaults says that the brokers store dynamic configs and do not use them.
+	keepsDefaults atomic.Bool
 	// reads counts the requests for its configs.
 	reads atomic.Int32
 }
@@ -86,6 +88,19 @@ func startFakeBrokers(t *testing.T, files []configs, version *kversion.Versions,
 	return b
 }
 
+// interceptBroker0 lets respond handle the requests for the configs of broker 0. If it handles one without a
+// response, the broker hangs.
+func (b *fakeBroker) interceptBroker0(respond func(version int16) (response kmsg.Response, handled bool)) {
+	b.cluster.ControlKey(int16(kmsg.DescribeConfigs), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		b.cluster.KeepControl()
+		if describe, _ := request.(*kmsg.DescribeConfigsRequest); describe.Resources[0].ResourceName != "0" {
+			return nil, nil, false
+		}
+		response, handled := respond(request.GetVersion())
+		return response, nil, handled
+	})
+}
+
 func (b *fakeBroker) describe(request *kmsg.DescribeConfigsRequest) kmsg.Response {
 	b.reads.Add(1)
 
@@ -128,6 +143,9 @@ func (b *fakeBroker) config(broker, name string) kmsg.DescribeConfigsResponseRes
 	config := kmsg.DescribeConfigsResponseResourceConfig{Name: name, Source: kmsg.ConfigSourceDefaultConfig}
 	if len(synonyms) > 0 && synonyms[0].Name == name {
 		config.Value, config.Source, config.ConfigSynonyms = synonyms[0].Value, synonyms[0].Source, synonyms
+	}
+	if value, hasDefault := fakeDefaults[name]; hasDefault && broker != "" && b.keepsDefaults.Load() {
+		config.Value = &value
 	}
 	return config
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
@@ -139,13 +140,37 @@ func TestWriteOfTheClusterDefaultNamesEachBrokerThatResponds(t *testing.T) {
 
 	// Broker 0 shows the write, and hangs afterwards.
 	destroy := b.Plan(r, nil)
-	b.cluster.ControlKey(int16(kmsg.DescribeConfigs), func(request kmsg.Request) (kmsg.Response, error, bool) {
-		b.cluster.KeepControl()
-		describe, _ := request.(*kmsg.DescribeConfigsRequest)
-		return nil, nil, len(b.dynamic[""]) == 0 && describe.Resources[0].ResourceName == "0"
-	})
+	b.interceptBroker0(func(int16) (kmsg.Response, bool) { return nil, len(b.dynamic[""]) == 0 })
 	want.brokers = "broker 2: unlimited"
 	expectLostHours(t, b.ApplyPlan(destroy), want)
+}
+
+func TestLostRetentionIsNamedAfterTheWaitForAValueHasTimedOut(t *testing.T) {
+	b := startFakeBroker(t, kversion.V3_6_0())
+	saved := b.Plan(b.Resource(typeName), ofDefault(configs{"compression.type": "lz4"}))
+
+	b.keepsDefaults.Store(true)
+	readsAfterWrite := 0
+	b.interceptBroker0(func(int16) (kmsg.Response, bool) {
+		if len(b.dynamic[""]) > 0 {
+			readsAfterWrite++
+		}
+		return nil, readsAfterWrite > 1
+	})
+
+	said := b.ApplyPlan(saved).BesidesWarning(t, "not in effect yet")
+	expectLostHours(t, said, lost{"the cluster default", "compression.type", "broker 0: 30 days"})
+}
+
+func TestPlanReportsTheErrorOfOneOfSeveralBrokers(t *testing.T) {
+	b := startFakeBrokers(t, []configs{hours("720"), hours("168")}, kversion.V3_6_0())
+	b.interceptBroker0(func(version int16) (kmsg.Response, bool) {
+		failed := kmsg.DescribeConfigsResponseResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "0", ErrorCode: kerr.InvalidRequest.Code}
+		return &kmsg.DescribeConfigsResponse{Version: version, Resources: []kmsg.DescribeConfigsResponseResource{failed}}, true
+	})
+
+	b.Plan(b.Resource(typeName), ofDefault(configs{"compression.type": "lz4"})).Diagnostics.
+		OneWarning(t).Expect(t, "Cannot check the planned configs", "INVALID_REQUEST")
 }
 
 func TestWarningAboutALostRetentionSendsNoRequest(t *testing.T) {
