@@ -10,6 +10,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
+const logRetentionMs = "log.retention.ms" // it has no synonyms while it is set at no level
+
 // droppedHours needs no request, because the resource has read the brokers.
 func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding {
 	change, mayDrop := c.hoursChange(f, slices.Concat(c.Change.Keys(), c.Ignored))
@@ -26,7 +28,10 @@ func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding 
 func LostHours(kafka *kafkaapi.Client, entity kafkaapi.Entity, keys []string, brokers []kafkaapi.EntityConfigs, lacksOthers bool) []risk.Finding {
 	f, reported := NewFacts(kafka, Settings{}), &BrokerConfigs{Configs: Configs{Entity: entity}}
 	for _, broker := range brokers {
-		reported.Brokers = append(reported.Brokers, Broker{EntityConfigs: broker})
+		// A broker that rejects its dynamic configs keeps a reset value. That looks static, and may have been sensitive.
+		if inEffect, _ := kafkaapi.FindConfig(broker.Configs, logRetentionMs); inEffect.Value == "" {
+			reported.Brokers = append(reported.Brokers, Broker{EntityConfigs: broker})
+		}
 	}
 
 	change, mayDrop := reported.hoursChange(f, keys)
@@ -42,8 +47,7 @@ func (c *BrokerConfigs) hoursChange(f *Facts, keys []string) (risk.HoursChange, 
 	change := risk.HoursChange{Object: c.object(), Title: c.Entity.String(), Keys: risk.TopicDefaults(keys), IsCertain: certainly}
 
 	for _, broker := range c.Brokers {
-		const key = "log.retention.ms" // it has no synonyms while it is set at no level
-		if retention, _ := kafkaapi.FindConfig(broker.Configs, key); retention.Static().Name != key {
+		if retention, _ := kafkaapi.FindConfig(broker.Configs, logRetentionMs); retention.Static().Name != logRetentionMs {
 			id, _ := broker.Entity.BrokerID()
 			change.Brokers = append(change.Brokers, id)
 		}

@@ -36,8 +36,8 @@ type fakeBroker struct {
 	cluster *kfake.Cluster
 	// files and dynamic have the configs by the ID of the broker, which is empty for the cluster default.
 	files, dynamic map[string]configs
-	// keepsDefaults says that the brokers store dynamic configs and do not use them.
-	keepsDefaults atomic.Bool
+	// stuck has the values that the brokers go on using, like real ones that have rejected a config.
+	stuck atomic.Pointer[configs]
 	// reads counts the requests for its configs.
 	reads atomic.Int32
 }
@@ -60,6 +60,7 @@ func startFakeBrokers(t *testing.T, files []configs, version *kversion.Versions,
 		files:     map[string]configs{},
 		dynamic:   map[string]configs{"": {}},
 	}
+	b.stuck.Store(&configs{})
 	for id, file := range files {
 		b.files[strconv.Itoa(id)], b.dynamic[strconv.Itoa(id)] = file, configs{}
 	}
@@ -144,7 +145,7 @@ func (b *fakeBroker) config(broker, name string) kmsg.DescribeConfigsResponseRes
 	if len(synonyms) > 0 && synonyms[0].Name == name {
 		config.Value, config.Source, config.ConfigSynonyms = synonyms[0].Value, synonyms[0].Source, synonyms
 	}
-	if value, hasDefault := fakeDefaults[name]; hasDefault && broker != "" && b.keepsDefaults.Load() {
+	if value, isStuck := (*b.stuck.Load())[name]; isStuck && broker != "" {
 		config.Value = &value
 	}
 	return config

@@ -149,7 +149,7 @@ func TestLostRetentionIsNamedAfterTheWaitForAValueHasTimedOut(t *testing.T) {
 	b := startFakeBroker(t, kversion.V3_6_0())
 	saved := b.Plan(b.Resource(typeName), ofDefault(configs{"compression.type": "lz4"}))
 
-	b.keepsDefaults.Store(true)
+	b.stuck.Store(&configs{"compression.type": "producer"})
 	readsAfterWrite := 0
 	b.interceptBroker0(func(int16) (kmsg.Response, bool) {
 		if len(b.dynamic[""]) > 0 {
@@ -160,6 +160,28 @@ func TestLostRetentionIsNamedAfterTheWaitForAValueHasTimedOut(t *testing.T) {
 
 	said := b.ApplyPlan(saved).BesidesWarning(t, "not in effect yet")
 	expectLostHours(t, said, lost{"the cluster default", "compression.type", "broker 0: 30 days"})
+}
+
+func TestResetRetentionThatABrokerStillUsesIsNotShown(t *testing.T) {
+	b := startFakeBroker(t, kversion.V3_6_0())
+	r, retention := b.Resource(typeName), configs{"log.retention.ms": "3715200000"}
+	b.Apply(r, compressed().With("sensitive_config", retention))
+
+	b.stuck.Store(&retention)
+	b.ApplyPlan(b.Plan(r, compressed())).OneWarning(t).Expect(t, "Secrets of broker 0 will be reset")
+	b.Walk().Refresh(r).None(t)
+
+	b.stuck.Store(&configs{})
+	expectLostHours(t, b.Walk().Refresh(r), lostOfBroker0)
+}
+
+func TestStoredRetentionThatABrokerDoesNotUseHasItsOwnWarning(t *testing.T) {
+	b := startFakeBroker(t, kversion.V3_6_0())
+	r := b.Resource(typeName)
+	b.Apply(r, compressedWithRetention())
+
+	b.stuck.Store(&configs{"log.retention.ms": ""})
+	b.Walk().Refresh(r).OneWarning(t).Expect(t, "does not use its stored configs", "log.retention.ms")
 }
 
 func TestPlanReportsTheErrorOfOneOfSeveralBrokers(t *testing.T) {
