@@ -26,7 +26,7 @@ var rejected = map[string]struct {
 		"INVALID_REQUEST: Cannot update these configs dynamically: [log.dirs]."},
 	"hours": {acctest.ClusterDefault, configs{"log.retention.hours": "24"}, `config["log.retention.hours"]`,
 		"INVALID_REQUEST: Cannot update these configs dynamically: [log.retention.hours]. " +
-			`Did you mean "log.retention.ms"? Convert the value to milliseconds: 1 hour is 3600000.`},
+			`Did you mean "log.retention.ms"? Convert the value to milliseconds: 1 hour is 3600000. For no limit, -1 stays -1.`},
 	"security without listener": {acctest.Broker(1), configs{"ssl.keystore.location": "/k.p12"}, `config["ssl.keystore.location"]`,
 		"INVALID_REQUEST: These security configs can be dynamically updated only per-listener using the listener prefix: [ssl.keystore.location]."},
 	"per broker only": {acctest.ClusterDefault, configs{"listener.name.external.ssl.keystore.location": "/k.p12"}, `config["listener.name.external.ssl.keystore.location"]`,
