@@ -28,7 +28,8 @@ func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding 
 func LostHours(kafka *kafkaapi.Client, entity kafkaapi.Entity, keys []string, brokers []kafkaapi.EntityConfigs, lacksOthers bool) []risk.Finding {
 	f, reported := NewFacts(kafka, Settings{}), &BrokerConfigs{Configs: Configs{Entity: entity}}
 	for _, broker := range brokers {
-		// A broker that rejects its dynamic configs keeps a reset value. That looks static, and may have been sensitive.
+		// A broker that rejects its dynamic configs goes on using a log.retention.ms that was reset.
+		// Skip it, because the note would show that value as static, and it may be sensitive.
 		if inEffect, _ := kafkaapi.FindConfig(broker.Configs, logRetentionMs); inEffect.Value == "" {
 			reported.Brokers = append(reported.Brokers, Broker{EntityConfigs: broker})
 		}
