@@ -72,8 +72,8 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Validators: []validator.String{stringvalidator.OneOf(planValidations...)},
 				MarkdownDescription: "Result of the plan when brokers reject a planned change: an error (`error`) or a warning (`warn`). With " +
 					"`warn`, the apply still stops if a broker rejects the cluster default. With " +
-					"`off`, the brokers validate neither the plan nor that write, and the provider does not check names and types of configs. All other checks " +
-					"still run. Default: `error`. Environment variable: `KAFKA_PLAN_VALIDATION`.",
+					"`off`, the brokers validate nothing in advance, not even the cluster default, and the provider does not check names and types of configs. " +
+					"All other checks still run. Default: `error`. Environment variable: `KAFKA_PLAN_VALIDATION`.",
 			},
 			attrUnmanagedKeys: schema.SetAttribute{
 				ElementType: types.StringType,
@@ -299,8 +299,7 @@ func reassignmentAttribute() schema.SingleNestedAttribute {
 				MarkdownDescription: "Maximum number of replicas that are copied to, copied from or removed from one broker at the same time, " +
 					"over all topics. Topics with `wait_for_completion = false` ignore this limit. " +
 					"If one partition alone exceeds the limit, it starts when no other replica moves on its brokers. " +
-					"A stalled reassignment counts towards the limit while it still copies data, or while new records use up " +
-					"its throttle. Reassignments of other tools do not count towards the limit. " +
+					"Reassignments of other tools do not count towards the limit. " +
 					"Default: `5`. Environment variable: `KAFKA_REASSIGNMENT_MAX_MOVES_PER_BROKER`.",
 			},
 			attrStallTimeout: schema.StringAttribute{

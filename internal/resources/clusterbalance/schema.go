@@ -60,8 +60,8 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 			"brokers_to_empty": brokerSet("IDs of brokers that you are going to remove. Their replicas move to the other " +
 				"brokers, even if they are down."),
 			"cordoned": brokerSet("IDs of brokers that get no new replicas. The provider adds the " +
-				"brokers that are cordoned in Kafka. A replica list with such a broker changes only to empty a broker " +
-				"of `brokers_to_empty`, and then also loses the cordoned one."),
+				"brokers that are cordoned in Kafka. A partition with a replica on such a broker does not move, " +
+				"unless it also has one on a broker of `brokers_to_empty`. Then both replicas move."),
 			"demoted": brokerSet("IDs of brokers that give their leaders to other healthy replicas. No data is copied for this. " +
 				"A partition keeps its leader if it matches `keep`, is being reassigned, or has a replica on a cordoned broker. " +
 				"When you remove an ID, the leaders even out again."),
