@@ -70,6 +70,9 @@ type brokerWrites struct {
 // BeginBrokerWrite is called before a write of configs. A broker validates its own configs against the cluster default,
 // and the reverse, so a write of one kind waits until those of the other kind have called end. Other entities do not
 // wait, and nothing does if brokers do not validate.
+//
+// A broker that hangs delays the write of the cluster default, so even the change of a healthy broker can wait here
+// for twice the request timeout.
 func (r *Run) BeginBrokerWrite(ctx context.Context, entity kafkaapi.Entity) (end func(), err error) {
 	if entity.Type != kafkaapi.EntityBroker || !r.ValidatesBrokerWrites(ctx) {
 		return func() {}, nil

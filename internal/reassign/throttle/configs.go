@@ -91,6 +91,10 @@ func listText(list []replica) string {
 // entriesOf returns the entries that a reassignment needs, which are those that Kafka's own tool
 // sets: all present replicas as leaders, because the leader may change, and the new replicas as
 // followers.
+//
+// The new replicas are those that the partition lacked at the provider's last reading. If another
+// tool removes a replica between that reading and the start of the move, the copy that restores it
+// has no throttle.
 func entriesOf(m Move) lists {
 	var l lists
 	for _, id := range m.Adding() {
