@@ -8,9 +8,13 @@ import (
 )
 
 // Texts are equal in both directions, to themselves, and with blanks around them. Texts that are equal for
-// one type are equal for the unknown type.
+// one type are equal for the unknown type, except for doubles.
 func FuzzEqual(f *testing.F) {
-	for _, pair := range [][2]string{{"true", " TRUE"}, {"1e3", "1000"}, {"0x10", "16"}, {"a,b", "a, b,a"}, {"-0", "0.0"}, {"9223372036854775807", "9223372036854775808"}, {"", ","}, {"NaN", "nan"}} {
+	for _, pair := range [][2]string{
+		{"true", " TRUE"}, {"1e3", "1000"}, {"0x10", "16"}, {"a,b", "a, b,a"}, {"-0", "0.0"},
+		{"9223372036854775807", "9223372036854775808"}, {"", ","}, {"NaN", "nan"},
+		{"0d", "0"}, {"9007199254740993", "9007199254740992"}, // equal only as doubles
+	} {
 		for t := range Password + 1 {
 			f.Add(int8(t), pair[0], pair[1])
 		}
@@ -23,8 +27,9 @@ func FuzzEqual(f *testing.F) {
 			t.Errorf("%q and %q are equal in one direction only", a, b)
 		case !Equal(typ, a, a) || !Equal(typ, a, " "+a+"\n"):
 			t.Errorf("%q is not equal to itself", a)
+		// A double drops the suffix of "7d" and rounds large integers, which the unknown type must not do.
 		// Before Kafka 2.6, the cleanup policy is a list of unknown type, and keeps its order.
-		case equal && !Equal(Unknown, a, b) && (typ != String || !isCompactAndDelete(a)):
+		case equal && typ != Double && !Equal(Unknown, a, b) && (typ != String || !isCompactAndDelete(a)):
 			t.Errorf("%q and %q are equal as type %d, but not if the type is unknown", a, b, typ)
 		case !SameEquality(LikelyType("k", a), LikelyType("k", " "+a)):
 			t.Errorf("The likely type of %q depends on a blank", a)
