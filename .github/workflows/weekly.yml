@@ -47,6 +47,21 @@ jobs:
           SEED: ${{ github.run_number }}000 # other random tests each week
           TESTBED_KAFKA_VERSION: ${{ matrix.kafka }}
 
+  # A random search must not decide whether a commit can be released. The unit tests run the seeds.
+  fuzz:
+    name: Fuzzing
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
+        with:
+          go-version: ${{ env.GO_VERSION }}
+          cache-dependency-path: "**/go.sum"
+      - run: make fuzz FUZZTIME=15s
+
   # A vulnerability can become known while nothing changes here.
   vulnerabilities:
     name: Known vulnerabilities
