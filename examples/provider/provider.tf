@@ -11,6 +11,9 @@ terraform {
 provider "kafka" {
   bootstrap_servers = ["kafka-1.example.com:9092", "kafka-2.example.com:9092"]
 
+  # Fail the plan if a change would do harm. Without this line, the plan only warns.
+  fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]
+
   reassignment = {
     throttle_bytes_per_second = 52428800 # copy replicas at up to 50 MiB/s per broker
   }
@@ -40,5 +43,5 @@ resource "kafka_broker_config" "default" {
 # The replicas of an existing topic. The provider chooses the brokers.
 resource "kafka_topic_assignment" "payments" {
   topic              = "payments"
-  replication_factor = 3
+  replication_factor = 3 # needs three brokers
 }

@@ -8,6 +8,7 @@
 //	apply_test.go            applies, imports and validates them
 //	configs_test.go          compares the defaults of topic configs with those of Kafka
 //	guides_test.go           follows the README and "Get started", and compares their output
+//	firstexamples_test.go    checks that the first examples are complete, and fail on all risks
 //	secrets_test.go          follows the steps that rotate Terraform's own password
 //	demo_test.go             runs make demo, and compares its recording
 //	troubleshooting_test.go  looks for the messages of that guide in the code

@@ -47,7 +47,7 @@ func TestAccGuide_getStarted(t *testing.T) {
 	h.Cluster.WaitTopic(t, guideTopic, 6)
 }
 
-// The README shows the plan of its resources, for a topic with one replica and one config.
+// The README shows the plan of its example, for a topic with one replica and one config.
 // TestAccDemo compares the second output.
 func TestAccGuide_readme(t *testing.T) {
 	configurations, outputs := codeOf(t, "README.md")
@@ -58,10 +58,14 @@ func TestAccGuide_readme(t *testing.T) {
 	h.Cluster.CreateTopicOn(t, guideTopic, []int32{1})
 	h.ChangeConfigs(acctest.Topic(guideTopic), acctest.Change{"segment.bytes": "1048576"})
 	h.Cluster.ProduceRecords(t, guideTopic, 1, testbed.Records{Count: 60, Bytes: 100_000})
+	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.cleaner.backoff.ms": "30000"})
 
-	w.Write("main.tf", cli.ProviderBlock(h.Requests.BootstrapServers())+configurations[0])
+	w.Write("main.tf", configurations[0])
 	expectExcerpt(t, w.Run("apply", "-auto-approve").Succeeds().Text(), outputs[0])
 	h.ExpectConfigs(acctest.Topic(guideTopic), map[string]string{"max.message.bytes": "2097152"})
+	h.ExpectConfigs(acctest.Broker(1), map[string]string{
+		"log.cleaner.backoff.ms": "30000", "log.cleaner.threads": "2", "my.plugin.password": acctest.Hidden,
+	})
 }
 
 // guideWorkspace returns a workspace that finds the brokers in its environment.

@@ -81,7 +81,9 @@ func TestExamplesForARunningClusterKeepOtherBrokerConfigs(t *testing.T) {
 	resource := regexp.MustCompile(`(?s)resource "kafka_broker_config".*?\n}`)
 	keepsOthers := regexp.MustCompile(`(?m)^ +unmanaged_keys += \["\*"\]`)
 
-	for _, path := range []string{"examples/provider/provider.tf", "templates/guides/retire-a-broker.md"} {
+	for _, path := range []string{
+		"README.md", "examples/provider/provider.tf", "templates/guides/get-started.md", "templates/guides/retire-a-broker.md",
+	} {
 		content, err := os.ReadFile(filepath.Join(root, path))
 		if err != nil {
 			t.Fatal(err)
