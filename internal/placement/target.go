@@ -72,9 +72,21 @@ const (
 // for it.
 const maxReplicationFactor = math.MaxInt16
 
-// MaxPartitions limits the memory that a typo in the partition count can take. No real topic comes
-// near it. Terraform's form of an assignment takes about 2 KiB for a partition with three replicas.
+// MaxPartitions limits the memory that a typo in the partition count can take, also on a broker with
+// ZooKeeper that only validates it. No real topic comes near it. Terraform's form of an assignment
+// takes about 2 KiB for a partition with three replicas.
 const MaxPartitions = 250_000
+
+// ErrAboveMaximum means that a topic would get more than [MaxPartitions].
+var ErrAboveMaximum = invalidTarget("more than the maximum of %d", MaxPartitions)
+
+// CheckGrowth returns [ErrAboveMaximum] if a topic gets partitions and then has too many.
+func CheckGrowth(current, wanted int) error {
+	if wanted > max(current, MaxPartitions) {
+		return fmt.Errorf("%d partitions are %w", wanted, ErrAboveMaximum)
+	}
+	return nil
+}
 
 // Target lists the requirements of an assignment.
 type Target struct {
@@ -117,8 +129,8 @@ func (t Target) resolve(current Assignment) (Target, error) {
 	if t.Partitions <= 0 {
 		return t, invalidTarget("a topic needs at least one partition")
 	}
-	if t.Partitions > MaxPartitions {
-		return t, invalidTarget("%d partitions are more than the maximum of %d", t.Partitions, MaxPartitions)
+	if err := CheckGrowth(len(current), t.Partitions); err != nil {
+		return t, err
 	}
 	if t.ReplicationFactor < 0 || t.ReplicationFactor > maxReplicationFactor {
 		return t, invalidReplicationFactor(t.ReplicationFactor)

@@ -80,12 +80,15 @@ func dropsByChoice(d declaration, current, wanted placement.Assignment) bool {
 	return false
 }
 
-// checkLimit returns an error if a declaration adds more partitions than Kafka accepts. To compute their
-// replicas first could take minutes.
+// checkLimit returns an error if a declaration adds more partitions than the provider or Kafka accepts. To compute
+// their replicas first could take minutes, and a broker with ZooKeeper can run out of memory when it validates them.
 func (p *Part) checkLimit(ctx context.Context, d declaration, current int) error {
 	wanted := max(d.partitions, len(d.assignment))
 	if wanted <= current {
 		return nil
+	}
+	if err := placement.CheckGrowth(current, wanted); err != nil {
+		return err
 	}
 	return p.kafka.CheckPartitionCount(ctx, current, wanted)
 }

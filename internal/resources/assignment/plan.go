@@ -309,7 +309,7 @@ func (p *operation) rejectDeclaration(err error, current placement.Assignment, b
 				"Declare at least %d, or copy the data to a new topic.", display.Count(fewer.Current, "partition"), fewer.Wanted, fewer.Current))
 		return
 	}
-	if errors.Is(err, kafkaapi.ErrTooManyPartitions) {
+	if IsTooManyPartitions(err) {
 		p.diags.AddAttributeError(p.partitionsPath(), fmt.Sprintf("Too many new partitions for topic %q", p.Topic), explain(err))
 		return
 	}

@@ -27,8 +27,18 @@ func explain(err error) string {
 	return display.Capitalize(diagnostics.Explain(err, remedy(err)))
 }
 
-// TooManyPartitions is the remedy for kafkaapi.ErrTooManyPartitions.
-const TooManyPartitions = "Declare fewer partitions, or add them in several applies."
+// IsTooManyPartitions reports whether an error is about the provider's or KRaft's limit of partitions.
+func IsTooManyPartitions(err error) bool {
+	return errors.Is(err, placement.ErrAboveMaximum) || errors.Is(err, kafkaapi.ErrTooManyPartitions)
+}
+
+// FewerPartitions returns the remedy for an error of IsTooManyPartitions.
+func FewerPartitions(err error) string {
+	if errors.Is(err, placement.ErrAboveMaximum) {
+		return "Declare fewer partitions."
+	}
+	return "Declare fewer partitions, or add them in several applies."
+}
 
 // remedy returns advice about an error that only this package understands.
 func remedy(err error) string {
@@ -39,8 +49,8 @@ func remedy(err error) string {
 		return "This cluster does not support the request, so the replicas of its topics cannot be managed. Configs can."
 	case errors.As(err, &tooFew):
 		return "Declare fewer replicas, or allow more brokers."
-	case errors.Is(err, kafkaapi.ErrTooManyPartitions):
-		return TooManyPartitions
+	case IsTooManyPartitions(err):
+		return FewerPartitions(err)
 	case errors.Is(err, kafkaapi.ErrReplicaLists):
 		return "If the cluster assigns replicas itself, change only partitions, and declare neither assignment nor placement."
 	case errors.Is(err, kafkaapi.ErrInvalidReplicas) && strings.Contains(err.Error(), "are cordoned"):
@@ -165,7 +175,7 @@ func (f Fields) PathOf(err error) (at path.Path, ok bool) {
 		return path.Root(attrReplicationFactor), true
 	case errors.As(err, &away) && !f.Assignment.IsNull():
 		return path.Root(attrAssignment), true
-	case !errors.Is(err, kafkaapi.ErrInvalidReplicas) && !errors.Is(err, kafkaapi.ErrTooManyPartitions):
+	case !errors.Is(err, kafkaapi.ErrInvalidReplicas) && !IsTooManyPartitions(err):
 		return path.Empty(), false
 	case !f.Assignment.IsNull():
 		return path.Root(attrAssignment), true

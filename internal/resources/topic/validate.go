@@ -215,9 +215,9 @@ func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary strin
 		return r.configs.Rejection(ctx, t.Request(), summary, err, asWarning)
 	case errors.Is(err, kafkaapi.ErrInvalidTopic):
 		return diag.NewAttributeErrorDiagnostic(path.Root("name"), summary, detail)
-	case errors.Is(err, kafkaapi.ErrTooManyPartitions):
+	case assignment.IsTooManyPartitions(err):
 		return diag.NewAttributeErrorDiagnostic(at, fmt.Sprintf("Too many new partitions for topic %q", t.Name),
-			diagnostics.Explain(err, assignment.TooManyPartitions))
+			diagnostics.Explain(err, assignment.FewerPartitions(err)))
 	case aboutReplicas:
 		return diag.NewAttributeErrorDiagnostic(at, summary, detail)
 	}

@@ -141,3 +141,27 @@ func TestTooManyPartitionsAreRejectedWithTheLimit(t *testing.T) {
 	}
 	b.ExpectNoWrites()
 }
+
+func TestNoRequestHasMoreThanTheMaximumOfPartitions(t *testing.T) {
+	b := newBench(t)
+	r := b.Create(kafkaTopic, values{"name": b.topic, "partitions": 1, "deletion_protection": false})
+	large := values{"name": b.topic + "-new", "partitions": 250_001}
+
+	b.Requests.Reset()
+	for _, p := range []*acctest.Plan{
+		b.Plan(b.Resource(kafkaTopic), large),
+		b.Plan(b.Resource(kafkaTopic), large.With("replication_factor", acctest.Unknown)),
+		b.Plan(b.Resource(kafkaTopic), large.With("placement", values{"brokers": []int{1, 2}})),
+		b.Plan(r, large.With("name", b.topic)),
+		b.Plan(b.Resource("kafka_topic_assignment"), values{"topic": b.topic, "partitions": 250_001}),
+	} {
+		d := p.Diagnostics.One(t)
+		d.Expect(t, "Too many new partitions", "250001 partitions are more than the maximum of 250000. Declare fewer partitions.")
+		if d.Path != "partitions" {
+			t.Errorf("The error is on %q", d.Path)
+		}
+	}
+	if sent := b.Requests.Count(kmsg.CreateTopics.Int16()) + b.Requests.Count(kmsg.CreatePartitions.Int16()); sent > 0 {
+		t.Errorf("The plans have sent %d requests for topics or partitions", sent)
+	}
+}
