@@ -22,6 +22,7 @@ func movedCases() map[string]cases {
 	return map[string]cases{
 		"the records that the new broker of a partition deletes": merged(movedLossCases(), movedLossTogetherCases()),
 		"the limits of a new first replica":                      movedLimitCases(),
+		"the new leader of a tiered partition":                   tieredMoveCases(),
 	}
 }
 

@@ -37,6 +37,7 @@ var checks = []check{
 	// Moves, and TopicConfigs and BrokerConfigs together with the moves of other resources
 	{"the records that the new broker of a partition deletes", on(movedLoss), fails},
 	{"the limits of a new first replica", on(movedLimits), notes},
+	{"the new leader of a tiered partition", on(tieredLeaders), notes},
 
 	// Replicas, LastReplica, Growth, DownReplicas
 	{"the replicas in sync during a move", on(tooFewReplicas), fails},

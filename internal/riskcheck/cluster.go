@@ -19,6 +19,7 @@ type cluster interface {
 	CapsMinInSync() bool
 	ForgetsTopicConfigs() (may, certainly bool)
 	DropsRetentionHours() (may, certainly bool)
+	OverestimatesTieredLogs() bool
 
 	DescribeConfigs(ctx context.Context, entities []kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) []kafkaapi.EntityConfigs
 	PrefetchedConfigs(ctx context.Context, entity kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) kafkaapi.EntityConfigs

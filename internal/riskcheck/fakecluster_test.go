@@ -36,6 +36,8 @@ type fakeCluster struct {
 	isUncapped    bool
 	// forgets has the results of ForgetsTopicConfigs, and dropsHours those of DropsRetentionHours.
 	forgets, dropsHours struct{ may, certainly bool }
+	// overestimatesTiered is the result of OverestimatesTieredLogs.
+	overestimatesTiered bool
 	// hidesUnknown says that Terraform may describe no other topics and transactional IDs than the existing ones.
 	hidesUnknown bool
 	// omitsOverridden says that the description of a topic lacks the values that its own configs override.
@@ -125,6 +127,8 @@ func (c *fakeCluster) ForgetsTopicConfigs() (may, certainly bool) {
 func (c *fakeCluster) DropsRetentionHours() (may, certainly bool) {
 	return c.dropsHours.may, c.dropsHours.certainly
 }
+
+func (c *fakeCluster) OverestimatesTieredLogs() bool { return c.overestimatesTiered }
 
 func (c *fakeCluster) Identity(context.Context) kafkaapi.Identity {
 	return kafkaapi.Identity{Names: []string{"terraform"}, ClientID: "provider", Protocol: "SASL_SSL", Address: "192.0.2.1"}

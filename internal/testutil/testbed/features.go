@@ -29,6 +29,7 @@ var (
 	UserNodes          = Feature{"one ZooKeeper node for a user's quotas and credentials", 2, 7, ZooKeeper}
 	ClientMetrics      = Feature{"client metrics subscriptions", 3, 7, KRaft}
 	TieredDisablement  = Feature{"remote.log.delete.on.disable", 3, 9, KRaft}
+	TieredOverestimate = Feature{"the defect KAFKA-20732", 3, 9, ""}
 	UncleanByQuorum    = Feature{"unclean elections by a controller quorum", 3, 9, KRaft}
 	ConsumerProtocol   = Feature{"the consumer protocol of KIP-848", 4, 0, KRaft}
 	GroupConfigs       = Feature{"group configs", 4, 0, KRaft}

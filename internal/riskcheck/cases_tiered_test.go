@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+const (
+	tieredOn      = "remote.storage.enable=true"
+	tieredLimited = tieredOn + " retention.bytes=1000000"
+	brokerLimit   = "log.retention.bytes=1000000"
+	tieredFault   = "KAFKA-20732"
+)
+
+func kafka39(c *fakeCluster) { c.overestimatesTiered = true }
+
+// withOwnConfigs returns a change of configs by the resource that plans the moves of the request "own".
+func withOwnConfigs(change string) []Change {
+	own := setTopic("orders", change)
+	own.Request = "own"
+	return []Change{own}
+}
+
+func tieredMoveCases() cases {
+	orders := func(configs string) given { return given{kafka39, ordersOn23(configs)} }
+	limited, unlimited := orders(tieredLimited), orders(tieredOn)
+	noted := want{note(`A move can delete the oldest records of topic "orders"`, "set for: orders.", tieredFault, `"Tiered storage"`)}
+	noRead := []request{readTopicConfigs}
+	ownMove := func() *Moves { return away(1, 2).by("own") }
+
+	return cases{
+		harm: scenarios{
+			"a new first replica":     {given: limited, change: away(1, 2), want: noted, unsent: []request{readOffsets, readSizes}},
+			"the only replica":        {given: limited, change: away(1), want: noted},
+			"a limit of 0":            {given: orders(tieredOn + " retention.bytes=0"), change: away(1, 2), want: noted},
+			"the cluster default":     {given: unlimited.and(defaultHas(brokerLimit)), change: away(1, 2), want: noted},
+			"a limit in the files":    {given: unlimited.and(filesHave(brokerLimit)), change: away(1, 2), want: noted},
+			"only the new leader has": {given: unlimited.and(brokerHas(3, brokerLimit)), change: move([]int32{1, 2}, 3, 2), want: noted},
+			"brokers describe only the topic": {
+				given: unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), change: move([]int32{1, 2}, 3, 2), want: noted,
+			},
+			"the new leader is down":        {given: limited.and(down(1)), change: away(1, 2), want: noted},
+			"its resource sets a limit":     {given: unlimited, earlier: withOwnConfigs("retention.bytes=5"), change: ownMove(), want: noted},
+			"its resource may set a limit":  {given: unlimited, earlier: withOwnConfigs("retention.bytes=?"), change: ownMove(), want: noted},
+			"its resource turns tiering on": {given: orders("retention.bytes=5"), earlier: withOwnConfigs(tieredOn), change: ownMove(), want: noted},
+			"its resource uncovers a limit": {
+				given:   orders(tieredOn + " retention.bytes=-1").and(defaultHas(brokerLimit)),
+				earlier: withOwnConfigs("retention.bytes"), change: ownMove(), want: noted,
+			},
+			"its resource has unknown configs": {
+				given: limited, earlier: withOwnConfigs("remote.storage.enable=? retention.bytes=?"), change: ownMove(), want: noted,
+			},
+			"another resource removes the limit": {
+				given: limited, earlier: []Change{setTopic("orders", "retention.bytes=-1")}, change: ownMove(), want: noted,
+			},
+		},
+		beside: scenarios{
+			"another version":                      {given: given{ordersOn23(tieredLimited)}, change: away(1, 2), unsent: noRead},
+			"a new follower":                       {given: limited, change: away(2, 1), unsent: noRead},
+			"another order":                        {given: limited, change: away(3, 2), unsent: noRead},
+			"a new follower behind another leader": {given: limited, change: away(3, 1), unsent: noRead},
+			"a new partition": {
+				given: limited, change: &Moves{ByTopic: map[string][]risk.Move{"orders": risk.MovesOf(1, 2, nil, []int32{1}, nil)}}, unsent: noRead,
+			},
+			"a plain topic":                  {given: orders("retention.bytes=1000000"), change: away(1, 2)},
+			"no limit":                       {given: unlimited, change: away(1, 2)},
+			"no limit despite a default":     {given: orders(tieredOn + " retention.bytes=-1").and(defaultHas(brokerLimit)), change: away(1, 2)},
+			"only another broker has":        {given: unlimited.and(brokerHas(1, brokerLimit)), change: move([]int32{1, 2}, 3, 2)},
+			"its resource removes the limit": {given: limited, earlier: withOwnConfigs("retention.bytes"), change: ownMove()},
+			"its resource turns tiering off": {given: limited, earlier: withOwnConfigs("remote.storage.enable=false"), change: ownMove()},
+			"a plain topic with unknown configs": {
+				given: orders(""), earlier: withOwnConfigs("remote.storage.enable=? retention.bytes=?"), change: ownMove(),
+			},
+			"an apply": {given: limited, change: &Moves{ByTopic: away(1, 2).ByTopic, written: &Written{}}, unsent: noRead},
+		},
+		unread: scenarios{
+			"the topic": {given: limited.and(denied(readTopicConfigs)), change: away(1, 2)},
+		},
+	}
+}
+
+func TestOneNoteNamesEachTieredTopicOfABalance(t *testing.T) {
+	facts, moves := given{kafka39, topic("plain", ""), topic("follows", tieredLimited)}, &Moves{ByTopic: map[string][]risk.Move{
+		"plain": away(1, 2).ByTopic["orders"], "follows": away(2, 1).ByTopic["orders"],
+	}}
+	var names []string
+	for i := range 30 {
+		name := fmt.Sprint("tiered-", i)
+		names, facts = append(names, name), facts.and(topic(name, tieredLimited))
+		moves.ByTopic[name] = away(1, 2).ByTopic["orders"]
+	}
+	slices.Sort(names)
+
+	cluster := facts.cluster()
+	want{note("set for: " + strings.Join(names, ", ") + ".")}.check(t, Check(t.Context(), cluster.facts(), moves))
+	if topics, brokers := cluster.count(readTopicConfigs), cluster.count(readBrokerConfigs); topics != len(names)+1 || brokers != 2 {
+		t.Errorf("The plan has read %d topics and %d brokers, want each new leader's topic and each broker once", topics, brokers)
+	}
+}

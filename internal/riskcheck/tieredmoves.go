@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+// tieredLeaders has only a note, which an apply does not show. It reads the topics itself, because MovedTopics leaves out
+// the moves between equal brokers. That reader has asked the brokers already.
+func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
+	if m.written != nil || !f.kafka.OverestimatesTieredLogs() {
+		return nil
+	}
+
+	moves := withoutMoves(m.ByTopic, func(move risk.Move) bool { return !move.IsCopy || !move.Leads })
+	var entities []kafkaapi.Entity
+	for _, topic := range slices.Sorted(maps.Keys(moves)) {
+		entities = append(entities, kafkaapi.Topic(topic))
+	}
+
+	var limited []string
+	options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.TieredLimitKeys()}
+	for _, described := range f.kafka.DescribeConfigs(ctx, entities, options) {
+		if described.Err != nil {
+			continue
+		}
+
+		// The new leader applies the retention, so its defaults count, and not those of the broker that has answered.
+		name, base := described.Entity.Name, layersOf(described)
+		topic := risk.Inheritance{Own: base[risk.TopicLevel], Brokers: map[int32]risk.Layers{}, Others: m.earlier.edits(name)}
+		for _, move := range moves[name] {
+			topic.Brokers[move.To] = completed(f.sharedLayers(ctx, described.Entity, move.To).Layers, base)
+		}
+		if topic.HasTieredLimit(moves[name][0].Request) {
+			limited = append(limited, name)
+		}
+	}
+	return risk.TieredMoves(limited)
+}
