@@ -101,6 +101,7 @@ func (p *operation) findProblems(c comparison) {
 		}
 	}
 	if p.diags.HasError() {
+		p.diags = firstErrors(p.diags)
 		return // the other checks need brokers that exist
 	}
 	if c.reassigns() && (c.cannotReassign() || !p.kafka.Abilities().Reassigns) {
@@ -129,6 +130,7 @@ func (p *operation) findProblems(c comparison) {
 				"If your change removes that config, apply the removal first, without the change of replicas.",
 				partition, display.Count(len(c.wanted[partition]), "replica"), c.minInSync))
 	}
+	p.diags = firstErrors(p.diags)
 	p.checkDisks(c)
 }
 

@@ -182,7 +182,7 @@ func (f Fields) Validate() diag.Diagnostics {
 		return nil
 	}
 	lists := f.Assignment.Elements()
-	diags := checkLists(lists)
+	diags := firstErrors(checkLists(lists))
 	if !f.Placement.IsNull() && !f.Placement.IsUnknown() {
 		diags.AddAttributeError(path.Root(attrAssignment), "assignment conflicts with placement",
 			"assignment lists the brokers of each partition, and placement lets the provider choose them. Remove one of the two.")
