@@ -51,13 +51,7 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 		lines = append(lines, fmt.Sprintf("An earlier apply is still moving partitions %s to other brokers; those reassignments are cancelled first, "+
 			"which discards the data that they have copied.", display.IDs(earlier)))
 	}
-	for _, b := range cost.Brokers {
-		flow, copies := c.preview.Flows[b.ID]
-		if b.ReplicasBefore != b.ReplicasAfter || b.LeadersBefore != b.LeadersAfter || copies {
-			lines = append(lines, fmt.Sprintf("  broker %d: %s in, %s out; replicas %d -> %d, leaders %d -> %d",
-				b.ID, display.Bytes(flow.In), display.Bytes(flow.Out), b.ReplicasBefore, b.ReplicasAfter, b.LeadersBefore, b.LeadersAfter))
-		}
-	}
+	lines = append(lines, brokerLines(cost, c.preview.Flows)...)
 	if showAll {
 		lines = append(lines, allListLines(c.held, c.wanted)...)
 	} else {
@@ -66,6 +60,24 @@ func (p *operation) warnOfCost(ctx context.Context, c comparison, showAll bool) 
 
 	copies := c.preview.Bytes > 0 || c.preview.UnknownSizes > 0 || len(c.Moving) > 0
 	p.reportCost(ctx, c, strings.Join(lines, "\n"), copies || deleted.hasData())
+}
+
+// brokerLines returns a line for each broker that the change affects. It has no bytes if nothing is copied.
+func brokerLines(cost placement.Cost, flows map[int32]reassign.Flow) (lines []string) {
+	for _, b := range cost.Brokers {
+		flow, copies := flows[b.ID]
+		if b.ReplicasBefore == b.ReplicasAfter && b.LeadersBefore == b.LeadersAfter && !copies {
+			continue
+		}
+
+		var bytes string
+		if len(flows) > 0 {
+			bytes = fmt.Sprintf("%s in, %s out; ", display.Bytes(flow.In), display.Bytes(flow.Out))
+		}
+		lines = append(lines, fmt.Sprintf("  broker %d: %sreplicas %d -> %d, leaders %d -> %d",
+			b.ID, bytes, b.ReplicasBefore, b.ReplicasAfter, b.LeadersBefore, b.LeadersAfter))
+	}
+	return lines
 }
 
 // changedListLines returns a line for each of the first partitions that change.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
@@ -68,6 +69,26 @@ func TestEstimateDependsOnTheSlowestBroker(t *testing.T) {
 	}{{0, 5, 0}, {5, 0, 0}, {-1, 5, 0}, {1, 1000, time.Second}, {2500, 1000, 3 * time.Second}, {math.MaxInt64, 1, 100 * 365 * 24 * time.Hour}} {
 		if got := reassign.CopyTime(tt.bytes, tt.rate); got != tt.want {
 			t.Errorf("%d bytes at %d take %s, want %s", tt.bytes, tt.rate, got, tt.want)
+		}
+	}
+}
+
+func TestBrokersHaveBytesOnlyIfTheChangeCopies(t *testing.T) {
+	for name, tt := range map[string]struct {
+		wanted placement.Assignment
+		flows  map[int32]reassign.Flow
+		want   string
+	}{
+		"another leader":  {wanted: placement.Assignment{{2, 1}}, want: "  broker 1: replicas 1 -> 1, leaders 1 -> 0"},
+		"more partitions": {wanted: placement.Assignment{{1, 2}, {1, 2}}, want: "  broker 1: replicas 1 -> 2, leaders 1 -> 2"},
+		"a copy between others": {
+			wanted: placement.Assignment{{2, 3}}, flows: map[int32]reassign.Flow{2: {Out: 5}, 3: {In: 5}},
+			want: "  broker 1: 0 B in, 0 B out; replicas 1 -> 0, leaders 1 -> 0",
+		},
+	} {
+		cost := placement.CostOf(placement.Assignment{{1, 2}}, tt.wanted, nil)
+		if got := brokerLines(cost, tt.flows); got[0] != tt.want {
+			t.Errorf("%s: %q, want %q first", name, got, tt.want)
 		}
 	}
 }
