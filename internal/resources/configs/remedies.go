@@ -194,7 +194,7 @@ func (o *operation) correction(key string) string {
 	case o.doing == destroying:
 		return "To leave the configs as they are, run terraform state rm ADDRESS for only this instance, and review the next plan"
 	case slices.Contains(undeclared, key):
-		return fmt.Sprintf("The change resets a config that you did not declare. To leave it as it is, add %q to unmanaged_keys", key)
+		return fmt.Sprintf("The change resets a config that you did not declare. To leave it as it is, add %s to unmanaged_keys", diagnostics.QuoteHCL(key))
 	case slices.Contains(o.resets, key):
 		return fmt.Sprintf("The change resets %q. To keep the config, declare it again", key)
 	case key == "" && len(undeclared) > 0:

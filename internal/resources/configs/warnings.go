@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
@@ -97,7 +98,7 @@ func entryLine(entry configset.Entry) string {
 	if entry.Hidden {
 		return fmt.Sprintf("  %s (the brokers hide its value)", display.Name(entry.Name))
 	}
-	return fmt.Sprintf("  %s = %q", display.Name(entry.Name), entry.Value)
+	return fmt.Sprintf("  %s = %s", display.Name(entry.Name), diagnostics.QuoteHCL(entry.Value))
 }
 
 // matchedByEntry returns those of the keys that unmanaged_keys matches. A "*" counts only if the update adds it,
@@ -163,7 +164,7 @@ func (o *operation) warnOverwritten(change configset.Change, present map[string]
 		case entry.Hidden || isUnknown || slices.Contains(sensitive, key):
 			lines = append(lines, fmt.Sprintf("  %s (its value may be the same)", display.Name(key)))
 		default:
-			lines = append(lines, fmt.Sprintf("  %s (now %q)", display.Name(key), entry.Value))
+			lines = append(lines, fmt.Sprintf("  %s (now %s)", display.Name(key), diagnostics.QuoteHCL(entry.Value)))
 		}
 	}
 

@@ -152,3 +152,14 @@ func TestDestroyNamesASecretUnlessItStays(t *testing.T) {
 	tf.Apply(r, config.With("on_destroy", "keep")).None(t)
 	tf.Destroy(r).None(t)
 }
+
+func TestListedValuesAreWrittenAsInHCL(t *testing.T) {
+	const value, inHCL = `app-${env}-%{x}`, `"app-$${env}-%%{x}"`
+	tf, inState := appliedToFake(t, flushIn("config", value))
+
+	reset := tf.Plan(tf.Resource(inState.Type), acctest.Values{"topic": "orders", "config": acctest.Values{}})
+	reset.Diagnostics.OneWarning(t).Expect(t, "will be reset", "flush.ms = "+inHCL)
+
+	overwrite := tf.Plan(tf.Resource(inState.Type), flushIn("config", declaredFlush))
+	overwrite.Diagnostics.OneWarning(t).Expect(t, "will be overwritten", "flush.ms (now "+inHCL+")")
+}
