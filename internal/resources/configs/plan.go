@@ -158,7 +158,7 @@ func (o *operation) reportHandover(verdict runstate.Handover) {
 	case runstate.Conflict:
 		o.diags.AddError(fmt.Sprintf("A destroy would reset the configs of %s", o.Entity),
 			"This plan destroys one resource that manages them, and another resource declares them. To keep them, "+
-				"add a removed block with destroy = false for the former resource, or run terraform state rm ADDRESS.")
+				"run terraform state rm ADDRESS for the former resource. For a whole resource block, you can instead add a removed block with destroy = false.")
 	case runstate.Renamed:
 		o.diags.AddWarning(fmt.Sprintf("The configs of %s move to another resource", o.Entity), fmt.Sprintf(
 			"This plan destroys one resource that manages them and creates another. "+

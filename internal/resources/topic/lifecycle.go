@@ -95,7 +95,7 @@ func (r *Resource) deleteTopic(ctx context.Context, f former, id string) diag.Di
 		remedy := ""
 		if errors.Is(err, kafkaapi.ErrDeletionDisabled) {
 			remedy = "The brokers do not delete topics. Set delete.topic.enable=true on them, " +
-				"or forget the topic with a removed block that has destroy = false, or with terraform state rm ADDRESS."
+				"or forget the topic with terraform state rm ADDRESS. For a whole resource block, you can instead use a removed block that has destroy = false."
 		}
 		diags.AddError(fmt.Sprintf("Cannot delete topic %q", f.Name), diagnostics.Explain(err, remedy))
 	}

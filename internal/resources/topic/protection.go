@@ -45,7 +45,7 @@ func (r *Resource) mayDelete(f former) bool { return !f.Protected || r.isDeletab
 
 // keepResource is the way to keep the topic of a resource that would be destroyed.
 const keepResource = "If you renamed the resource, add a moved block. To keep the topic and forget the resource, " +
-	"use a removed block with destroy = false, or terraform state rm ADDRESS."
+	"run terraform state rm ADDRESS. For a whole resource block, you can instead use a removed block with destroy = false."
 
 // protect returns an error if the topic is protected from deletion.
 func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diagnostics {
@@ -53,7 +53,7 @@ func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diag
 		return nil
 	}
 	return diag.Diagnostics{diagnostics.ErrorAt(at, fmt.Sprintf("Topic %q is protected from deletion", f.Name), fmt.Sprintf(
-		"%s, which would delete the topic and all its records. %s To allow it, first apply deletion_protection = false "+
+		"%s, which would delete the topic and all its records. %s To delete the topic, first apply deletion_protection = false "+
 			"without this change. Then plan this change again. If you cannot set the attribute, add the name to "+
 			"deletable_topics in the provider block or to KAFKA_DELETABLE_TOPICS.", cause, keep))}
 }
