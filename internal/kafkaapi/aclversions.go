@@ -44,8 +44,7 @@ func (c *Client) CheckACLNames(ctx context.Context, acl ACL) error {
 			return err
 		}
 
-		isKafka := c.Abilities().HasZooKeeper || c.Abilities().AssignsToFenced
-		if isKafka && !c.transport.Offers(since.request.key, since.version) {
+		if c.isApacheKafka() && !c.transport.Offers(since.request.key, since.version) {
 			return LaterACLError{name, since.release}
 		}
 	}
