@@ -70,8 +70,8 @@ func (m *Managed) claim(key Key, owner Owner) (diags diag.Diagnostics) {
 }
 
 func oneOwnerRemedy(key Key) string {
-	remedy := "Declare it only once. If the resource that you remove is in the state, run terraform state rm ADDRESS, " +
-		"or add a removed block that has destroy = false."
+	remedy := "Declare it only once. If the resource that you remove is in the state, run terraform state rm ADDRESS. " +
+		"For a whole resource block, you can instead add a removed block that has destroy = false."
 	if _, ok := key.(AssignmentKey); ok {
 		remedy += " To balance topics that kafka_topic manages, use kafka_cluster_balance, or apply kafka_topic_assignment in a separate state."
 	}
