@@ -37,7 +37,7 @@ func TestPlanNotesANewReplicaThatLeadsAtOnce(t *testing.T) {
 	limited, unlimited := h.create("limited", with(tiered, sizeLimit)), h.create("unlimited", tiered)
 	local := h.create("local", with(plain, sizeLimit))
 
-	assign := func(of topic, replicas ...int) *acctest.Plan {
+	assign := func(of topic, replicas ...int32) *acctest.Plan {
 		return h.Walk().Plan(h.Resource("kafka_topic_assignment"), values{"topic": of.name, "assignment": values{"0": replicas}})
 	}
 	h.expectNote(assign(limited, 2, 1), limited.name)
@@ -47,7 +47,7 @@ func TestPlanNotesANewReplicaThatLeadsAtOnce(t *testing.T) {
 
 	t.Log("The configs that a kafka_topic plans count, because it writes them first.")
 	move := func(of topic, own configs) *acctest.Plan {
-		return h.Walk().Plan(of.resource, of.config.With("placement", values{"brokers": []int{2}}).With("config", own))
+		return h.Walk().Plan(of.resource, of.config.With("placement", values{"brokers": []int32{2}}).With("config", own))
 	}
 	h.expectNote(move(limited, limited.configs), limited.name)
 	h.expectNote(move(limited, tiered))
@@ -56,7 +56,7 @@ func TestPlanNotesANewReplicaThatLeadsAtOnce(t *testing.T) {
 
 	t.Log("A balance has one note for all its topics, and its apply has none.")
 	second := h.create("second", limited.configs)
-	plan := h.Walk().Plan(h.Resource("kafka_cluster_balance"), values{"brokers_to_empty": []int{1}})
+	plan := h.Walk().Plan(h.Resource("kafka_cluster_balance"), values{"brokers_to_empty": []int32{1}})
 	h.expectNote(plan, limited.name, second.name)
 
 	applied := h.ApplyPlan(plan)

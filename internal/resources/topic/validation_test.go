@@ -151,7 +151,7 @@ func TestNoRequestHasMoreThanTheMaximumOfPartitions(t *testing.T) {
 	for _, p := range []*acctest.Plan{
 		b.Plan(b.Resource(kafkaTopic), large),
 		b.Plan(b.Resource(kafkaTopic), large.With("replication_factor", acctest.Unknown)),
-		b.Plan(b.Resource(kafkaTopic), large.With("placement", values{"brokers": []int{1, 2}})),
+		b.Plan(b.Resource(kafkaTopic), large.With("placement", values{"brokers": []int32{1, 2}})),
 		b.Plan(r, large.With("name", b.topic)),
 		b.Plan(b.Resource("kafka_topic_assignment"), values{"topic": b.topic, "partitions": 250_001}),
 	} {
