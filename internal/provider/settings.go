@@ -29,6 +29,7 @@ func settingsOf(ctx context.Context, b block) (run *runstate.Run, client kafkaap
 	run.Reassignment, run.ThrottleUnknown = reassignmentSettings(b.nested(attrReassignment), &diags)
 	run.DeletableTopics = checkedList(b.value(attrDeletableTopics), configset.CheckGlob, &diags)
 	run.Risks = riskPolicy(b, &diags)
+	run.SetsAcceptRisks, run.SetsDeletableTopics = b.has(attrAcceptRisks), b.has(attrDeletableTopics)
 	run.ProtectedPrincipals = protectedPrincipals(b.value(attrProtected), &diags)
 
 	mayBeUnknown := []string{attrDeletableTopics, attrFailOnRisks, attrAcceptRisks, attrProtected}

@@ -215,3 +215,11 @@ func TestWildcardCoversANameWithAnAsteriskOnlyWithZooKeeper(t *testing.T) {
 		}
 	}
 }
+
+// The attribute hides the variable, so the message must not offer the variable in its place.
+func TestSeveralPrincipalsGetARemedyForEachSetting(t *testing.T) {
+	const remedy = "In the attribute, give each its own element. In the environment variable, separate them with semicolons"
+	if err := CheckProtected("User:a;User:b"); err == nil || !strings.HasSuffix(err.Error(), remedy) {
+		t.Errorf("Got %v", err)
+	}
+}

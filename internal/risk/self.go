@@ -44,8 +44,8 @@ func CheckProtected(text string) error {
 	case name == wildcard:
 		return fmt.Errorf("%q is not one principal. Name the user that applies", text)
 	case strings.Contains(strings.ReplaceAll(name, " ", ""), ",User:") || strings.Contains(name, ";User:"):
-		return fmt.Errorf("%q has several principals. Give each its own element, "+
-			"or separate them with semicolons in the variable", text)
+		return fmt.Errorf("%q has several principals. In the attribute, give each its own element. "+
+			"In the environment variable, separate them with semicolons", text)
 	default:
 		return nil
 	}

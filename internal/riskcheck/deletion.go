@@ -17,13 +17,19 @@ type TopicDeletion struct {
 	Reason string
 	// IsProtected says that only deletable_topics allows the deletion.
 	IsProtected bool
+	// IgnoresVariable says that the provider block has deletable_topics, which hides KAFKA_DELETABLE_TOPICS.
+	IgnoresVariable bool
 	// IsBlocked says that deletion_protection fails the plan. Only risks are of interest beside that error.
 	IsBlocked bool
 }
 
 func (d TopicDeletion) loss() risk.Loss {
+	setting := "deletable_topics (KAFKA_DELETABLE_TOPICS)"
+	if d.IgnoresVariable {
+		setting = "deletable_topics"
+	}
 	if d.IsProtected {
-		d.Reason += " The topic is protected, but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion."
+		d.Reason += " The topic is protected, but " + setting + " allows its deletion."
 	}
 	return risk.LossByDeletion(d.Topic, d.Reason)
 }

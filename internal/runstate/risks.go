@@ -80,8 +80,12 @@ func IsInvalid(diags diag.Diagnostics) bool {
 }
 
 func (r *Run) howToAccept(f risk.Finding) string {
-	remedy := fmt.Sprintf("To make the change anyway, add %s to accept_risks or KAFKA_ACCEPT_RISKS.",
-		diagnostics.QuoteHCL(r.Risks.Proposal(f)))
+	place := "accept_risks or KAFKA_ACCEPT_RISKS."
+	if r.SetsAcceptRisks {
+		place = "accept_risks. The provider block sets that attribute, so KAFKA_ACCEPT_RISKS is ignored."
+	}
+
+	remedy := fmt.Sprintf("To make the change anyway, add %s to %s", diagnostics.QuoteHCL(r.Risks.Proposal(f)), place)
 	return strings.Join(append(r.Risks.Lapsed(f), remedy), " ")
 }
 

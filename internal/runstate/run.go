@@ -38,6 +38,9 @@ type Run struct {
 	DeletableTopics configset.Globs
 	// Risks has the provider's fail_on_risks and accept_risks.
 	Risks risk.Policy
+	// SetsAcceptRisks and SetsDeletableTopics say that the provider block has the attribute. Even an empty or
+	// unknown one hides its environment variable.
+	SetsAcceptRisks, SetsDeletableTopics bool
 	// ProtectedPrincipals is the provider's attribute of this name. It has an empty one if a part is unknown.
 	ProtectedPrincipals []string
 

@@ -52,10 +52,16 @@ func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diag
 	if r.mayDelete(f) {
 		return nil
 	}
+
+	place := "deletable_topics in the provider block or to KAFKA_DELETABLE_TOPICS."
+	if r.run.SetsDeletableTopics {
+		place = "deletable_topics in the provider block. The block sets deletable_topics, so KAFKA_DELETABLE_TOPICS is ignored."
+	}
+
 	return diag.Diagnostics{diagnostics.ErrorAt(at, fmt.Sprintf("Topic %q is protected from deletion", f.Name), fmt.Sprintf(
 		"%s, which would delete the topic and all its records. %s To delete the topic, first apply deletion_protection = false "+
-			"without this change. Then plan this change again. If you cannot set the attribute, add the name to "+
-			"deletable_topics in the provider block or to KAFKA_DELETABLE_TOPICS.", cause, keep))}
+			"without this change. Then plan this change again. If you cannot set the attribute, add the name to %s",
+		cause, keep, place))}
 }
 
 // reportDeletion reports the records that are lost and the applications that fail when apply deletes the topic. It
@@ -63,6 +69,7 @@ func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diag
 func (r *Resource) reportDeletion(ctx context.Context, f former, reason string) diag.Diagnostics {
 	return r.run.CheckRisks(ctx, riskcheck.TopicDeletion{
 		Topic: f.Name, Reason: reason, IsProtected: f.Protected && r.mayDelete(f), IsBlocked: !r.mayDelete(f),
+		IgnoresVariable: r.run.SetsDeletableTopics,
 	})
 }
 
