@@ -109,6 +109,8 @@ func providerBlock(clusterID string, unmanaged []string) file {
 	if len(unmanaged) > 0 {
 		body.SetAttributeValue("unmanaged_keys", textList(configset.ExactGlobs(unmanaged)))
 	}
+	comment(body, "Uncomment the next line to fail the plan if a change would do harm. By default, the plan only warns.")
+	comment(body, `fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]`)
 	return file{providerFile, hclwrite.Format(f.Bytes())}
 }
 

@@ -13,6 +13,8 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/hashicorp/hcl/v2/hclwrite"
 	"github.com/zclconf/go-cty/cty"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // blocks parses a file and returns its blocks. The file must have the format of terraform fmt.
@@ -88,6 +90,32 @@ func TestProviderBlockIsFoundInEachKindOfFile(t *testing.T) {
 		}
 		if got, err := configuresProviders(dir); err != nil || (got == c.name) != c.configures {
 			t.Errorf("configuresProviders = %q, %v for %s with %.80s", got, err, c.name, c.text)
+		}
+	}
+}
+
+// Scripts rely on the files of an export, so the guard is off until the user removes the comment sign.
+func TestProviderBlockOffersTheGuardAsAComment(t *testing.T) {
+	const guard = `fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]`
+
+	for _, written := range []file{
+		providerBlock("", nil), providerBlock("id", nil), providerBlock("", []string{"a"}), providerBlock("id", []string{"a"}),
+	} {
+		before := blocks(t, written)[1].Body.Attributes
+		if before["fail_on_risks"] != nil || !bytes.Contains(written.content, []byte("\n  # "+guard+"\n")) {
+			t.Fatalf("The guard is not a comment:\n%s", written.content)
+		}
+
+		written.content = bytes.Replace(written.content, []byte("# "+guard), []byte(guard), 1)
+		if after := blocks(t, written)[1].Body.Attributes; after["fail_on_risks"] == nil || len(after) != len(before)+1 {
+			t.Errorf("The provider block lacks the guard:\n%s", written.content)
+		}
+	}
+
+	// The attribute replaces the KAFKA_FAIL_ON_RISKS of a pipeline. data_loss includes unread_data_loss.
+	for _, name := range risk.Names() {
+		if name != risk.UnreadDataLoss && !strings.Contains(guard, `"`+string(name)+`"`) {
+			t.Errorf("The guard lacks %s", name)
 		}
 	}
 }
