@@ -53,6 +53,13 @@ func tieredMoveCases() cases {
 				given:   orders(tieredOn + " retention.bytes=-1").and(defaultHas(brokerLimit)),
 				earlier: withOwnConfigs("retention.bytes"), change: ownMove(), want: noted,
 			},
+			"the cluster default, and the new leader is down": {
+				given: unlimited.and(defaultHas(brokerLimit), down(1)), change: away(1, 2), want: noted,
+			},
+			"its resource uncovers a limit, and the new leader is down": {
+				given:   orders(tieredOn+" retention.bytes=-1").and(defaultHas(brokerLimit), down(1)),
+				earlier: withOwnConfigs("retention.bytes"), change: ownMove(), want: noted,
+			},
 			"its resource has unknown configs": {
 				given: limited, earlier: withOwnConfigs("remote.storage.enable=? retention.bytes=?"), change: ownMove(), want: noted,
 			},
@@ -102,4 +109,12 @@ func TestOneNoteNamesEachTieredTopicOfABalance(t *testing.T) {
 	if topics, brokers := cluster.count(readTopicConfigs), cluster.count(readBrokerConfigs); topics != len(names)+1 || brokers != 2 {
 		t.Errorf("The plan has read %d topics and %d brokers, want each new leader's topic and each broker once", topics, brokers)
 	}
+}
+
+func TestUnreadableTopicHidesNoOtherTieredTopic(t *testing.T) {
+	facts := given{kafka39, topic("bills", tieredLimited), hidden("bills"), ordersOn23(tieredLimited)}.cluster().facts()
+	moves := away(1, 2)
+	moves.ByTopic["bills"] = moves.ByTopic["orders"]
+
+	want{note("set for: orders.")}.check(t, Check(t.Context(), facts, moves))
 }

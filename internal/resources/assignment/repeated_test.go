@@ -84,3 +84,31 @@ func TestRepeatedErrorHidesNoOther(t *testing.T) {
 		t.Errorf("Got %v", got)
 	}
 }
+
+func TestShownTitleIsStillCountedAtTheLimitOfTitles(t *testing.T) {
+	var all diag.Diagnostics
+	for partition := range 5 {
+		for title := range shownTitles {
+			all.AddError(fmt.Sprint("Title ", title), fmt.Sprint("Partition ", partition))
+		}
+	}
+
+	got := firstErrors(all)
+	if len(got) != shownTitles*shownPerTitle {
+		t.Fatalf("Got %d errors, want %d of each title", len(got), shownPerTitle)
+	}
+	if last := got[len(got)-1].Detail(); last != "Partition 2\n\nThis error also applies to 2 more partitions." {
+		t.Errorf("The last error says %q", last)
+	}
+}
+
+func TestErrorsHideNoWarning(t *testing.T) {
+	warning := diag.NewWarningDiagnostic("A warning", "Its detail.")
+	failure := diag.NewErrorDiagnostic("An error", "Its detail.")
+
+	for _, all := range []diag.Diagnostics{{warning}, {warning, failure}} {
+		if got := firstErrors(all); !got.Equal(all) {
+			t.Errorf("Got %v, want %v", got, all)
+		}
+	}
+}
