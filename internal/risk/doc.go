@@ -9,6 +9,7 @@
 //	layers.go        the levels from which a topic inherits, and the edits of one plan that add up
 //	written.go       the earlier writes of an apply, with and without which a write must do a harm
 //	moves.go         a move as an edit that gives a partition the values of another broker; moveharms.go: its findings
+//	tieredmoves.go   the note about a move that can delete the oldest records of a tiered topic
 //	wayout.go        the remedy for a harmful move
 //	configrules.go   the table of rules about configs
 //	retention.go     the rules about configs that delete records, and tiering.go those about tiered storage

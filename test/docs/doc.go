@@ -10,6 +10,10 @@
 //	guides_test.go           follows the README and "Get started", and compares their output
 //	firstexamples_test.go    checks that the first examples are complete, and fail on all risks
 //	secrets_test.go          follows the steps that rotate Terraform's own password
+//	equalacls_test.go        follows the steps that merge equal ACLs
+//	permissions_test.go      checks that the ACLs of an apply include those of the risk checks
+//	pipelines_test.go        checks the topics that the examples exclude, and runs the steps for Atlantis
+//	filemaps_test.go         compares the maps in package comments, such as this one, with their folders
 //	demo_test.go             runs make demo, and compares its recording
 //	troubleshooting_test.go  looks for the messages of that guide in the code
 package docs

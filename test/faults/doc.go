@@ -2,11 +2,16 @@
 
 // Package faults tests that the provider reaches the declared state after any fault. It has tests only.
 //
+//	main_test.go        the cluster of these tests
 //	random_test.go      random runs: configurations, changes outside Terraform and faults from one seed
 //	crash_test.go       crash points: the provider is killed before each request of each operation
 //	brokers_test.go     brokers that are stopped, killed, suspended or cut off during an apply
 //	balance_test.go     crash points and random faults of kafka_cluster_balance, which moves all topics that it sees
 //	logdirs_test.go     log directories that fail before or during an apply that moves replicas
+//	twoapplies_test.go  two applies of the same configuration at the same time
+//	codes_test.go       the reaction to each error code of each request
+//	codes_facts_test.go the same for the requests of risk checks
+//	codes_run_test.go   the codes that Kafka can return, and the check that each has a reaction
 //	declare_test.go     random configurations, with the facts that Kafka has to show for them
 //	coverage_test.go    checks that they include every resource
 //	topics_test.go      the same for topics, their configs and their replicas

@@ -18,6 +18,7 @@
 //	balance.go   plan and apply beside a kafka_cluster_balance of the same configuration
 //	prefetch.go  the reads of a plan that share a round trip
 //	remedies.go  the words of errors
+//	repeated.go  shows the first of the errors that many partitions have, and counts the others
 //	snapshot.go  a topic as brokers describe it: its reassignments, and the partitions to add
 //	checks.go    the checks that skip_checks can name
 //	disks.go     the preview of the moves, and whether they fit on the disks
