@@ -32,8 +32,8 @@ func IsTooManyPartitions(err error) bool {
 	return errors.Is(err, placement.ErrAboveMaximum) || errors.Is(err, kafkaapi.ErrTooManyPartitions)
 }
 
-// FewerPartitions returns the remedy for an error of IsTooManyPartitions.
-func FewerPartitions(err error) string {
+// TooManyPartitionsRemedy returns the remedy for an error of IsTooManyPartitions.
+func TooManyPartitionsRemedy(err error) string {
 	if errors.Is(err, placement.ErrAboveMaximum) {
 		return "Declare fewer partitions."
 	}
@@ -50,7 +50,7 @@ func remedy(err error) string {
 	case errors.As(err, &tooFew):
 		return "Declare fewer replicas, or allow more brokers."
 	case IsTooManyPartitions(err):
-		return FewerPartitions(err)
+		return TooManyPartitionsRemedy(err)
 	case errors.Is(err, kafkaapi.ErrReplicaLists):
 		return "If the cluster assigns replicas itself, change only partitions, and declare neither assignment nor placement."
 	case errors.Is(err, kafkaapi.ErrInvalidReplicas) && strings.Contains(err.Error(), "are cordoned"):

@@ -217,7 +217,7 @@ func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary strin
 		return diag.NewAttributeErrorDiagnostic(path.Root("name"), summary, detail)
 	case assignment.IsTooManyPartitions(err):
 		return diag.NewAttributeErrorDiagnostic(at, fmt.Sprintf("Too many new partitions for topic %q", t.Name),
-			diagnostics.Explain(err, assignment.FewerPartitions(err)))
+			diagnostics.Explain(err, assignment.TooManyPartitionsRemedy(err)))
 	case aboutReplicas:
 		return diag.NewAttributeErrorDiagnostic(at, summary, detail)
 	}
