@@ -11,8 +11,11 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// tieredLeaders has only a note, which an apply does not show. It reads the topics itself, because MovedTopics leaves out
-// the moves between equal brokers. That reader has asked the brokers already.
+// tieredLeaders returns one note that names the tiered topics with a retention.bytes in which a new replica
+// leads at once. It leaves out a topic that cannot be read, and returns nothing in an apply, which shows no notes.
+//
+// It reads the topics itself, because MovedTopics leaves out the moves between equal brokers. That reader has
+// asked the brokers already.
 func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 	if m.written != nil || !f.kafka.OverestimatesTieredLogs() {
 		return nil
