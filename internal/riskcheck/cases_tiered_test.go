@@ -81,6 +81,9 @@ func tieredMoveCases() cases {
 			"only another broker has":        {given: unlimited.and(brokerHas(1, brokerLimit)), change: move([]int32{1, 2}, 3, 2)},
 			"its resource removes the limit": {given: limited, earlier: withOwnConfigs("retention.bytes"), change: ownMove()},
 			"its resource turns tiering off": {given: limited, earlier: withOwnConfigs("remote.storage.enable=false"), change: ownMove()},
+			"its resource removes the limit, and the new leader is down": {
+				given: limited.and(down(1)), earlier: withOwnConfigs("retention.bytes"), change: ownMove(),
+			},
 			"a plain topic with unknown configs": {
 				given: orders(""), earlier: withOwnConfigs("remote.storage.enable=? retention.bytes=?"), change: ownMove(),
 			},
