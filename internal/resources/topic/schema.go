@@ -85,7 +85,7 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 	count, _ := all[attrPartitions].(schema.Int32Attribute)
 	count.MarkdownDescription = "Number of partitions. After an increase, records with the same key may go to a different partition. A lower number deletes the topic and " +
 		"creates it again, which `deletion_protection` prevents. With KRaft, one apply can add at most 10,000 partitions to a topic. " +
-		"A new topic must have a few less: at most 9,997 if it has two configs. " +
+		"A new topic must have slightly fewer: at most 9,997 if it has two configs. " +
 		"Default: `num.partitions` of the active controller for a new topic, later the partitions that the topic has."
 	factor, _ := all[attrReplicationFactor].(schema.Int32Attribute)
 	factor.Validators = []validator.Int32{int32validator.Between(-1, 32767), int32validator.NoneOf(0)}
