@@ -269,10 +269,11 @@ test-mutation: have-go ## Flip single operators in the packages that decide, and
 	@exec $(BIN)/mutation -seed $(SEED) -sample $(SAMPLE) -match '$(MATCH)' \
 	  $(or $(filter $(PKG) $(PKG)$(comma)%,$(mutated)),$(filter-out ./...,$(PKG)),$(mutated))
 
-FUZZTIME ?= 60s
+# A count of inputs. With a duration, Go 1.26 can fail a target by chance when the time ends (golang/go#75804).
+FUZZTIME ?= 20000x
 
 .PHONY: fuzz
-fuzz: have-go ## Run each fuzz target for FUZZTIME. Go keeps an input that fails in testdata/fuzz, for go test
+fuzz: have-go ## Run each fuzz target on FUZZTIME inputs. Go keeps an input that fails in testdata/fuzz, for go test
 	@git grep --untracked -oE '^func Fuzz[A-Za-z]+' -- '*_test.go' | while IFS=': ' read -r file _ target; do \
 	  go test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s "./$$(dirname "$$file")" || exit 1; \
 	done

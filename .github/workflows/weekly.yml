@@ -60,7 +60,7 @@ jobs:
         with:
           go-version: ${{ env.GO_VERSION }}
           cache-dependency-path: "**/go.sum"
-      - run: make fuzz FUZZTIME=15s
+      - run: make fuzz
 
   # A vulnerability can become known while nothing changes here.
   vulnerabilities:
