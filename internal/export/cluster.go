@@ -31,6 +31,7 @@ type listServer interface {
 	tfprotov6.ListResourceServer
 	CheckListsAllTopics(ctx context.Context) error
 	UnlistedMinimum(ctx context.Context) (string, error)
+	UnmanagedKeys() []string
 }
 
 // connect starts the provider. The environment variables configure it, as with an empty provider block.

@@ -102,6 +102,7 @@ func (e *export) connect(ctx context.Context, version string) (id string, err er
 	if e.from, err = connect(ctx, version, e.warn); err != nil {
 		return "", err
 	}
+	e.unmanaged = e.from.server.UnmanagedKeys()
 	return e.from.id(ctx)
 }
 
@@ -117,13 +118,15 @@ func (e *export) writeFiles(clusterID string) (int, error) {
 	case len(e.skipped) > 0:
 		return Failed, errors.New("nothing was exported")
 	default:
+		e.warnOfOldFiles()
 		fmt.Fprintln(e.out, "There is nothing to export.")
 		return Complete, nil
 	}
 
-	e.warnOfReplacedFiles()
+	e.warnOfOldFiles()
+	e.warnOfVariable()
 	if e.providers == "" {
-		e.files = append(e.files, providerBlock(clusterID, e.hidden))
+		e.files = append(e.files, providerBlock(clusterID, e.hidden, e.unmanaged...))
 	}
 	if err := e.write(); err != nil {
 		return Failed, err
@@ -136,40 +139,28 @@ func (e *export) writeFiles(clusterID string) (int, error) {
 	return Complete, nil
 }
 
-// checkFiles returns an error if the export would overwrite files.
+// checkFiles notes the files that the export may overwrite. They are an error without -force.
 func (e *export) checkFiles() error {
-	var existing []string
 	for _, k := range e.kinds {
 		configuration, imports := k.fileNames()
 		for _, name := range []string{configuration, imports} {
 			if _, err := os.Stat(filepath.Join(e.dir, name)); err == nil {
-				existing = append(existing, name)
+				e.existing = append(e.existing, name)
 			}
 		}
 	}
 	if _, err := os.Stat(filepath.Join(e.dir, providerFile)); err == nil && e.providers == "" {
-		existing = append(existing, providerFile)
+		e.existing = append(e.existing, providerFile)
 	}
-	if len(existing) == 0 || e.force || e.list {
+	if len(e.existing) == 0 || e.force || e.list {
 		return nil
 	}
 
 	remedy := "Choose another directory with -dir"
 	if len(e.states) == 0 { // Otherwise, the files may declare the managed objects.
-		remedy += ", or overwrite the files with -force"
+		remedy += ", or overwrite the files with -force. " + harmOfForce
 	}
-	return fmt.Errorf("%s has %s already. %s", e.dir, strings.Join(existing, ", "), remedy)
-}
-
-// warnOfReplacedFiles warns if -force overwrites resources with a file that lacks the managed objects.
-func (e *export) warnOfReplacedFiles() {
-	for _, f := range e.found {
-		name, _ := f.kind.fileNames()
-		if _, err := os.Stat(filepath.Join(e.dir, name)); err == nil && f.managed > 0 && len(f.resources) > 0 {
-			e.warn(fmt.Sprintf("The new %s lacks the objects of -managed. If the old file declared them, "+
-				"restore their blocks, or the next apply deletes them.", name))
-		}
-	}
+	return fmt.Errorf("%s has %s already. %s", e.dir, strings.Join(e.existing, ", "), remedy)
 }
 
 // export has the result of an export before it is written.
@@ -180,6 +171,10 @@ type export struct {
 	managed managed
 	// providers is the file that configures the providers already, empty if there is none.
 	providers string
+	// existing are the files of the chosen kinds that the directory had before, and a provider.tf without providers.
+	existing []string
+	// unmanaged are the entries of KAFKA_UNMANAGED_KEYS. The files lack the configs that they match.
+	unmanaged []string
 	// found has the kinds that could be read.
 	found     []found
 	files     []file
@@ -348,13 +343,9 @@ func (e *export) summarize() {
 	if filepath.Clean(e.dir) != "." {
 		fmt.Fprintf(e.out, "  cd %s\n", shellPath(e.dir))
 	}
-	changes := "nothing in Kafka"
-	if e.changed > 0 {
-		changes = english.Plural(e.changed, "topic", "") + " (see the warnings)"
-	}
 	fmt.Fprintln(e.out, "  terraform init")
 	fmt.Fprintln(e.out, "  terraform plan")
-	fmt.Fprintf(e.out, "\nThe plan imports all resources and changes %s. Apply it:\n", changes)
+	fmt.Fprintf(e.out, "\n%s\n", e.aboutThePlan())
 	fmt.Fprintln(e.out, "  terraform apply")
 	fmt.Fprintf(e.out, "\nAfter the apply, delete the import blocks:\n  rm *%s\n", importSuffix)
 }

@@ -187,3 +187,29 @@ func TestAccExport_missingPermission(t *testing.T) {
 		t.Error("A wrong password is not one error")
 	}
 }
+
+// The attribute that a secret needs hides KAFKA_UNMANAGED_KEYS, and the import still leaves the configs of that variable.
+func TestAccExport_variableBesideASecret(t *testing.T) {
+	const secret, variable = "listener.name.external.ssl.keystore.password", "retention.*,log.cleaner.backoff.ms"
+	h := acctest.NewHarness(t, own.Cluster(t))
+	topic, ofTopic := testbed.UniqueName(t), configs{"retention.ms": "-1", "max.message.bytes": "2000000"}
+	h.Cluster.CreateTopic(t, topic, 1, 3, ofTopic)
+	h.ChangeConfigs(acctest.Broker(1), acctest.Change{secret: "canary-s3cret", "log.cleaner.threads": "2", "log.cleaner.backoff.ms": "20000"})
+	defer h.ResetBrokerConfigs()
+
+	t.Setenv("KAFKA_UNMANAGED_KEYS", variable)
+	w := workspace(t, h.Requests.BootstrapServers())
+	w.Setenv("KAFKA_UNMANAGED_KEYS", variable)
+	code, output := run(t, w, h.Cluster.BootstrapServers(), "topics", "broker_configs", "-name-regex", "^1$|"+topic)
+	if code != export.Complete || !strings.Contains(output, promise) {
+		t.Fatal("The export is not complete, or promises nothing")
+	}
+
+	h.Requests.Reset()
+	expectImports(w, 2)
+	w.Run("apply", "-auto-approve").Succeeds().Says("2 imported, 0 added, 0 changed")
+	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
+	h.ExpectNoWrites()
+	h.ExpectConfigs(acctest.Topic(topic), ofTopic)
+	h.ExpectConfigs(acctest.Broker(1), configs{secret: acctest.Hidden, "log.cleaner.threads": "2", "log.cleaner.backoff.ms": "20000"})
+}

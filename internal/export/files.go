@@ -95,8 +95,9 @@ func comment(body *hclwrite.Body, text string) {
 const providerFile = "provider.tf"
 
 // providerBlock returns the file that terraform init needs. The provider reads its other settings from the
-// environment variables, like the export.
-func providerBlock(clusterID string, unmanaged []string) file {
+// environment variables, like the export. Only secrets give it unmanaged_keys, because that attribute also hides the
+// entries that a pipeline adds to its variable later. It then has the variable's present patterns too.
+func providerBlock(clusterID string, secrets []string, patterns ...string) file {
 	f := hclwrite.NewEmptyFile()
 	required := f.Body().AppendNewBlock("terraform", nil).Body().AppendNewBlock("required_providers", nil).Body()
 	required.SetAttributeValue("kafka", cty.ObjectVal(map[string]cty.Value{"source": cty.StringVal("kafka-layout/kafka")}))
@@ -106,8 +107,9 @@ func providerBlock(clusterID string, unmanaged []string) file {
 	if clusterID != "" {
 		body.SetAttributeValue("cluster_id", cty.StringVal(clusterID))
 	}
-	if len(unmanaged) > 0 {
-		body.SetAttributeValue("unmanaged_keys", textList(configset.ExactGlobs(unmanaged)))
+	if len(secrets) > 0 {
+		comment(body, "Terraform ignores these configs unless a resource declares them. This attribute hides KAFKA_UNMANAGED_KEYS.")
+		body.SetAttributeValue("unmanaged_keys", textList(append(configset.ExactGlobs(secrets), patterns...)))
 	}
 	comment(body, "Uncomment the next line to fail the plan if a change would do harm. By default, the plan only warns.")
 	comment(body, `fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]`)

@@ -87,14 +87,17 @@ func TestAccExport_summary(t *testing.T) {
 	w := cli.New(t)
 	args := []string{"topics", "topics", "-force", "-name-regex", topic, "-dir", w.Path("it's [$(x)]")}
 
-	run(t, w, servers, args...)
+	_, first := run(t, w, servers, args...)
+	if !strings.Contains(first, "changes 1 topic") {
+		t.Error("The output does not announce the change")
+	}
 	_, output := run(t, w, servers, args...)
-	for _, want := range []string{"Wrote 1 resource:", `it'\''s [$(x)]'`, "provider.tf configures the providers", "changes 1 topic"} {
+	for _, want := range []string{"Wrote 1 resource:", `it'\''s [$(x)]'`, "provider.tf configures the providers", "removes the throttle"} {
 		if !strings.Contains(output, want) {
 			t.Errorf("The output does not have %q", want)
 		}
 	}
-	if strings.Contains(output, "changes nothing") {
+	if strings.Contains(first+output, "changes nothing") {
 		t.Error("The output promises a plan without changes")
 	}
 }

@@ -16,7 +16,7 @@ import (
 const usage = `Usage: terraform-provider-kafka export [options] [kinds]
 
 Writes the configuration of an existing cluster, with import blocks. The next terraform
-plan imports everything. A warning names each topic that it also changes.
+plan imports everything. The output warns if that plan can also change something.
 
 To find the objects that no state manages, use -list, and -managed for each state.
 
@@ -65,7 +65,8 @@ func parse(args []string, out io.Writer) (o options, err error) {
 	})
 	flags.BoolVar(&o.list, "list", false, "write no files, and print the kind and the import id of each object")
 	flags.BoolVar(&o.includeInternal, "include-internal", false, "export topics whose names begin with __")
-	flags.BoolVar(&o.force, "force", false, "overwrite existing files")
+	flags.BoolVar(&o.force, "force", false, "overwrite existing files. If you have applied them, the next apply can\n"+
+		"delete the objects and reset the configs that the new files lack.")
 	for len(args) > 0 { // options may be before and after the kinds
 		if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
 			fmt.Fprintf(out, usage, strings.Join(names, ", "))

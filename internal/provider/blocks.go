@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
@@ -33,7 +34,7 @@ func FindBlocks(dir string) (found Blocks, err error) {
 	entries, _ := os.ReadDir(filepath.Clean(dir)) // A directory that cannot be read shows no blocks.
 	for _, entry := range entries {
 		name := entry.Name()
-		if !configurationFile.MatchString(name) {
+		if !configurationFile.MatchString(name) || strings.HasPrefix(name, ".") { // Terraform skips hidden files.
 			continue
 		}
 

@@ -80,6 +80,9 @@ func (s *server) UnlistedMinimum(ctx context.Context) (string, error) {
 	return brokerconfig.UnresettableMinimum(ctx, s.provider.run)
 }
 
+// UnmanagedKeys returns the patterns of the configs that lists leave out. The provider must be configured.
+func (s *server) UnmanagedKeys() []string { return s.provider.run.UnmanagedKeys }
+
 // LeftOutSuffix ends the summary of the warning about an object that exists and is not listed.
 const LeftOutSuffix = " is missing from the list"
 
