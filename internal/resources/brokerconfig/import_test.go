@@ -97,3 +97,18 @@ func TestImportOfAnAbsentBrokerIsAnError(t *testing.T) {
 	}
 	got.Expect(t, "Cannot import the configs of broker 77", "The cluster has no broker 77")
 }
+
+// A secret cannot be read back, and a revoked one must not stay valid.
+func TestReplacementKeepsOnlyTheSecretThatWasNeverDeclared(t *testing.T) {
+	h := newHarness(t)
+	r := h.Create(typeName, values{"broker_id": 1, "sensitive_config": configs{"listener.name.external.ssl.truststore.password": topSecret}})
+	h.ChangeConfigs(acctest.Broker(1), acctest.Change{storePassword: otherSecret})
+
+	w, config := h.Walk(), values{"broker_id": 1, "unmanaged_keys": []string{"*.password"}}
+	w.Refresh(r).NoErrors(t)
+	said := h.ApplyPlan(w.Replace(r, config))
+	said.NoErrors(t)
+	said.Warning(t, "Unmanaged configs of broker 1 keep their values").Expect(t, ": "+storePassword+".")
+	h.ExpectConfigs(acctest.Broker(1), configs{storePassword: acctest.Hidden})
+	h.Empty(r, config)
+}

@@ -130,14 +130,16 @@ func (o *operation) change(ctx context.Context, change configset.Change) error {
 
 // Destroy resets the configs that the plan showed. It writes nothing if another resource of the run
 // manages the configs (a rename without a moved block, a replacement that creates first), and
-// resets no config that the create of the same replacement declares.
+// resets no config that the create of the same replacement declares, or that an update would keep.
 //
 // After an error, it returns the values to keep in the state.
 func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics) {
 	o := p.begin(ctx, r, destroying, false)
-	change, diags := withoutSuccessor(ctx, r.Private, r.Entity, configset.ForDestroy(o.prior, o.unmanaged))
+	next, diags := shared.ReadPrivate[successor](ctx, r.Private, successorKey)
 	o.diags.Append(diags...)
 	o.diags.Append(shared.WritePrivate(ctx, r.Remember, successorKey, successor{})...) // a failed destroy keeps its private state
+	change, kept := o.destroyChange(next)
+	o.warnKeptByReplacement(kept)
 	if o.diags.HasError() || change.Empty() {
 		return o.State, o.diags
 	}

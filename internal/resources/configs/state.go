@@ -155,37 +155,45 @@ func ImportState(ctx context.Context, to shared.PrivateWriter) diag.Diagnostics 
 	return private{Imported: true}.write(ctx, to, configset.State{})
 }
 
-// successor has the entity and the declared keys of a planned create. If the create is half of a
+// successor has the entity, the declared keys and the unmanaged_keys of a planned create. If the create is half of a
 // replacement (-replace, a tainted resource, replace_triggered_by), Terraform hands the planned
 // private state of that half to the destroy of the former resource.
 type successor struct {
 	Entity string `json:"entity"`
 	// Keys are the declared names, nil while they are unknown.
 	Keys []string `json:"keys"`
+	// Unmanaged are the entries of the block's own unmanaged_keys.
+	Unmanaged []string `json:"unmanaged,omitempty"`
 }
 
 const successorKey = "successor"
 
-// noteSuccessor tells the destroy of a replacement which keys the create declares.
+// noteSuccessor tells the destroy of a replacement which keys the create declares, and which it leaves alone.
 func noteSuccessor(ctx context.Context, r Request) diag.Diagnostics {
 	next := successor{Entity: r.Entity.String()}
 	if r.Config.namesKnown() {
 		next.Keys = append([]string{}, r.Config.desired().Keys()...)
+		next.Unmanaged = stringsOf(r.Config.UnmanagedKeys.Elements())
 	}
 	return shared.WritePrivate(ctx, r.Remember, successorKey, next)
 }
 
-// withoutSuccessor returns the part of a destroy's change that the create of the same replacement
-// does not write itself. Without it a topic would have inherited configs until the create, and
-// Kafka might delete records.
-func withoutSuccessor(ctx context.Context, from shared.PrivateReader, entity kafkaapi.Entity, change configset.Change) (configset.Change, diag.Diagnostics) {
-	next, diags := shared.ReadPrivate[successor](ctx, from, successorKey)
-	if next.Entity != entity.String() {
-		return change, diags
+// destroyChange returns the change of a destroy. In a replacement, it leaves out the configs that the create writes
+// itself. Otherwise a topic would have inherited configs until the create, and Kafka might delete records.
+//
+// It also leaves out the configs that an update to the new block would keep, and returns their names. Terraform does
+// not pass on the private state of a tainted resource, so all of its configs count as declared.
+func (o *operation) destroyChange(next successor) (change configset.Change, kept []string) {
+	change = configset.ForDestroy(o.prior, o.unmanaged)
+	if next.Entity != o.Entity.String() {
+		return change, nil
 	}
 	if next.Keys == nil {
-		return configset.Change{}, diags
+		return configset.Change{}, nil
 	}
-	change.Delete = slices.DeleteFunc(slices.Clone(change.Delete), func(key string) bool { return slices.Contains(next.Keys, key) })
-	return change, diags
+
+	resets := without(change.Delete, next.Keys)
+	kept = without(resets, configset.ForDestroy(o.prior, configset.Unmanaged{Patterns: next.Unmanaged}).Delete)
+	change.Delete = without(resets, kept)
+	return change, kept
 }

@@ -7,7 +7,10 @@ import (
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
+
+const keptSummary = "Unmanaged configs of %s keep their values"
 
 // ofOtherTools returns those of the keys that are unmanaged, and that the state has not recorded as declared.
 func (o *operation) ofOtherTools(keys []string) []string {
@@ -18,10 +21,24 @@ func (o *operation) ofOtherTools(keys []string) []string {
 // state has such configs after an import, which does not know unmanaged_keys. Terraform also shows the warning for -replace.
 func (o *operation) warnUnmanaged(planned Values) {
 	removed := without(o.prior.Keys(), slices.Concat(planned.state().Keys(), o.Config.desired().Keys()))
-	if kept := o.ofOtherTools(removed); len(kept) > 0 {
-		o.diags.AddWarning(fmt.Sprintf("Unmanaged configs of %s keep their values", o.Entity),
-			fmt.Sprintf("The plan shows the removal of these unmanaged configs: %s. "+
-				"An update removes them only from the state, so they keep their values in Kafka. "+
-				"A plan that replaces the resource does not keep them, so apply the update first.", display.AllNames(kept)))
+	kept := o.ofOtherTools(removed)
+	if len(kept) == 0 {
+		return
+	}
+
+	var exception string
+	if o.Entity.Type == kafkaapi.EntityTopic {
+		exception = ", unless the plan replaces the topic itself"
+	}
+	o.diags.AddWarning(fmt.Sprintf(keptSummary, o.Entity), fmt.Sprintf("The plan shows the removal of these unmanaged configs: %s. "+
+		"The apply removes them only from the state, so they keep their values in Kafka%s.", display.AllNames(kept), exception))
+}
+
+// warnKeptByReplacement names the configs that the destroy of a replacement leaves, although the diff has removed them.
+// The plan cannot always name them, because the provider does not learn of -replace while Terraform shows its warnings.
+func (o *operation) warnKeptByReplacement(kept []string) {
+	if len(kept) > 0 {
+		o.diags.AddWarning(fmt.Sprintf(keptSummary, o.Entity), fmt.Sprintf("The replacement of the resource does not reset these "+
+			"configs, because its unmanaged_keys matches them: %s. It removes them only from the state.", display.AllNames(kept)))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -23,4 +24,17 @@ func TestImportOfAGroupWithoutConfigsFails(t *testing.T) {
 	if listed := fmt.Sprint(h.List(typeName, nil, false)); strings.Contains(listed, name) {
 		t.Errorf("The list has the group: %s", listed)
 	}
+}
+
+func TestReplacementAfterAnImportKeepsAnUnmanagedConfig(t *testing.T) {
+	h := newHarness(t)
+	group := acctest.Group(testbed.UniqueName(t))
+	h.ChangeConfigs(group, acctest.Change{session: "55000", heartbeat: "6000"})
+	r := h.Resource(typeName)
+	h.Walk().Import(r, group.Name).None(t)
+
+	plan := h.Walk().Replace(r, of(group.Name, configs{}).With("unmanaged_keys", []string{session}))
+	plan.Diagnostics.Warning(t, "Unmanaged configs of").Expect(t, "keep their values in Kafka.")
+	h.ApplyPlan(plan).OneWarning(t).Expect(t, "keep their values", ": "+session+".")
+	h.ExpectConfigs(group, configs{session: "55000"})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -31,7 +32,9 @@ type fakeCluster struct {
 	isOffline atomic.Bool
 	// isSilent says that a Metadata request which names the topic gets no response.
 	isSilent atomic.Bool
-	writes   atomic.Int32
+	// deniesWrites says that the principal may not write the configs of the topic.
+	deniesWrites atomic.Bool
+	writes       atomic.Int32
 
 	offline  *kmsg.MetadataResponse
 	defaults map[string]*string
@@ -78,6 +81,12 @@ func (c *fakeCluster) respond(request kmsg.Request) kmsg.Response {
 		}
 		if request.Resources[0].ResourceType == kmsg.ConfigResourceTypeBroker {
 			return c.alterDefault(request)
+		}
+		if c.deniesWrites.Load() {
+			denied := kmsg.IncrementalAlterConfigsResponseResource{
+				ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: orders, ErrorCode: kerr.TopicAuthorizationFailed.Code,
+			}
+			return &kmsg.IncrementalAlterConfigsResponse{Version: request.Version, Resources: []kmsg.IncrementalAlterConfigsResponseResource{denied}}
 		}
 	}
 	return nil
