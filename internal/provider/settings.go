@@ -31,6 +31,9 @@ func settingsOf(ctx context.Context, b block) (run *runstate.Run, client kafkaap
 	run.Risks = riskPolicy(b, &diags)
 	run.SetsAcceptRisks, run.SetsDeletableTopics = b.has(attrAcceptRisks), b.has(attrDeletableTopics)
 	run.ProtectedPrincipals = protectedPrincipals(b.value(attrProtected), &diags)
+	if b.has(attrUnmanagedKeys) {
+		run.IgnoredUnmanagedKeys = b.variable(attrUnmanagedKeys, variableOf(attrUnmanagedKeys)).list()
+	}
 
 	mayBeUnknown := []string{attrDeletableTopics, attrFailOnRisks, attrAcceptRisks, attrProtected}
 	for _, attribute := range b.unknown() {

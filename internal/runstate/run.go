@@ -36,6 +36,8 @@ type Run struct {
 	PlanValidation  PlanValidation
 	UnmanagedKeys   configset.Globs
 	DeletableTopics configset.Globs
+	// IgnoredUnmanagedKeys are the entries of KAFKA_UNMANAGED_KEYS if the provider's attribute hides that variable.
+	IgnoredUnmanagedKeys configset.Globs
 	// Risks has the provider's fail_on_risks and accept_risks.
 	Risks risk.Policy
 	// SetsAcceptRisks and SetsDeletableTopics say that the provider block has the attribute. Even an empty or

@@ -67,7 +67,7 @@ func (o *operation) undeclaredOfUpdate(resets []string) []configset.Entry {
 // those that were set after the plan. An update leaves the values to its diff, which hides those that are marked sensitive.
 func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 	var lines []string
-	var caution string
+	var caution, ignored string
 	for _, entry := range undeclared {
 		if o.doing == creating && !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
 			continue
@@ -80,13 +80,16 @@ func (o *operation) warnUndeclared(undeclared []configset.Entry) {
 		if entry.Hidden {
 			caution = " " + cannotReadBack
 		}
+		if o.Run.IgnoredUnmanagedKeys.Match(entry.Name) {
+			ignored = "\n\nThe provider block sets unmanaged_keys, so KAFKA_UNMANAGED_KEYS is ignored."
+		}
 	}
 	switch list := strings.Join(lines, "\n"); {
 	case list == "":
 	case o.planning:
 		o.diags.AddWarning(fmt.Sprintf("Undeclared configs of %s will be reset", o.Entity),
 			"These configs are set and not declared, so apply resets them to their inherited values:\n\n"+list+
-				"\n\nTo keep them, declare them for only this instance, or name them in unmanaged_keys."+caution)
+				"\n\nTo keep them, declare them for only this instance, or name them in unmanaged_keys."+caution+ignored)
 	default:
 		o.diags.AddWarning(fmt.Sprintf("More undeclared configs of %s were reset", o.Entity),
 			"These configs were set after the plan. Apply reset them to their inherited values:\n\n"+list)
