@@ -40,7 +40,7 @@ func (p *Part) PlanCreate(ctx context.Context, r Request) (Values, diag.Diagnost
 	if o.current != nil {
 		present = o.current.OwnValues()
 	}
-	o.diags.Append(p.WarnRetentionUnit(r, present)...)
+	o.diags.Append(p.WarnSlips(r, present)...)
 	return plannedValues(r.Config), o.diags
 }
 
@@ -66,7 +66,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	if r.Config.namesKnown() {
 		o.warnUnmanaged(planned)
 	}
-	o.diags.Append(p.WarnRetentionUnit(r, o.prior.Values())...)
+	o.diags.Append(p.WarnSlips(r, o.prior.Values())...)
 	if o.Run.Kafka == nil {
 		o.inspectOffline(ctx, append(change.Keys(), r.Config.unknownKeys(o.Entity)...))
 	}

@@ -91,7 +91,7 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 // planUnknownEntity applies fail_on_risks to configs of a topic or a broker whose name is not known until the apply.
 func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
 	p.recordBrokerEdit(ctx, r, r.Config.desired().Keys())
-	diags := append(p.warnUnlistedResets(r.Config), p.WarnRetentionUnit(r, nil)...)
+	diags := append(p.warnUnlistedResets(r.Config), p.WarnSlips(r, nil)...)
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
 	if !hasRisks(r.Entity) && !isBroker {
 		return diags

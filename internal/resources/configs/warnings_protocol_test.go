@@ -78,8 +78,9 @@ func TestFirstPlanListsThePresentValuesThatItOverwrites(t *testing.T) {
 }
 
 func TestUnknownValueMayOverwriteAnEmptyOne(t *testing.T) {
-	config := acctest.Values{"topic": "orders", "config": acctest.Values{"cleanup.policy": ""}}
+	config := acctest.Values{"topic": "orders", "config": acctest.Values{"cleanup.policy": "delete"}}
 	tf, r := appliedToFake(t, config)
+	tf.Apply(r, config.With("config", acctest.Values{"cleanup.policy": ""})).OneWarning(t).Expect(t, "Cleanup policy is empty")
 
 	p := tf.Plan(tf.Resource(r.Type), config.With("config", acctest.Values{"cleanup.policy": acctest.Unknown}))
 	p.Diagnostics.Warning(t, "Configs of topic").Expect(t, "overwritten", "cleanup.policy (its value may be the same)")

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package topicconfig_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+)
+
+func TestEachChangeToAnEmptyCleanupPolicyHasAWarning(t *testing.T) {
+	const summary, key = "Cleanup policy is empty", "cleanup.policy"
+	empty, blank, compact, ofBrokers := configs{key: ""}, configs{key: " "}, configs{key: "compact"}, configs{"log.cleanup.policy": ""}
+	aboutThePolicy := func(t *testing.T, plan *acctest.Plan) acctest.Diagnostics {
+		t.Helper()
+		plan.Diagnostics.NoErrors(t)
+		return slices.DeleteFunc(plan.Diagnostics, func(d acctest.Diagnostic) bool { return d.Summary != summary })
+	}
+
+	for name, tt := range map[string]struct {
+		resource string
+		present  configs
+		imports  bool
+		config   values
+		// names is the object in the warning, or empty if there is none.
+		names string
+	}{
+		"a takeover":             {typeName, nil, false, declare(orders, empty), `cleanup.policy of topic "orders"`},
+		"an update":              {typeName, compact, true, declare(orders, empty), `"orders"`},
+		"a blank":                {typeName, nil, true, declare(orders, blank), `"orders"`},
+		"beside an unknown":      {typeName, nil, true, declare(orders, values{key: "", "flush.ms": acctest.Unknown}), `"orders"`},
+		"an unknown topic":       {typeName, nil, false, values{"topic": acctest.Unknown, "config": empty}, "this resource"},
+		"a new topic":            {wholeTopic, nil, false, values{"name": "new", "config": empty}, `"new"`},
+		"an update of a topic":   {wholeTopic, compact, true, ofWholeTopic(empty), `"orders"`},
+		"the cluster default":    {brokerConfig, nil, false, ofDefault(ofBrokers).With("sensitive_config", acctest.Unknown), "log.cleanup.policy of the cluster default"},
+		"an unknown broker":      {brokerConfig, nil, false, values{"broker_id": acctest.Unknown, "config": ofBrokers}, "this resource"},
+		"taken over as it is":    {typeName, empty, false, declare(orders, empty), ""},
+		"applied already":        {wholeTopic, empty, true, ofWholeTopic(configs{key: " ", "flush.ms": "7"}), ""},
+		"a policy":               {typeName, empty, true, declare(orders, compact), ""},
+		"a reset":                {typeName, compact, true, declare(orders, configs{}), ""},
+		"a null value":           {typeName, compact, true, declare(orders, values{key: nil}), ""},
+		"an unknown value":       {typeName, compact, true, declare(orders, values{key: acctest.Unknown}), ""},
+		"an unknown map":         {typeName, compact, true, declare(orders, acctest.Unknown), ""},
+		"another empty config":   {typeName, nil, true, declare(orders, configs{"leader.replication.throttled.replicas": ""}), ""},
+		"a secret has its own":   {typeName, compact, true, values{"topic": orders, "sensitive_config": empty}, ""},
+		"an unmanaged new topic": {wholeTopic, nil, false, values{"name": "new"}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tf := startFake(t, tt.present).tf
+			r := tf.Resource(tt.resource)
+			if tt.imports {
+				tf.Walk().Import(r, orders).None(t)
+			}
+
+			got := aboutThePolicy(t, tf.Plan(r, tt.config))
+			if tt.names == "" {
+				got.None(t)
+				return
+			}
+			expectFolded(t, got, summary, tt.names, "does not mean the default", "read the next plan")
+			aboutThePolicy(t, tf.ApplyWalk().Plan(r, tt.config)).None(t)
+		})
+	}
+}
