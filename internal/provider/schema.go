@@ -109,8 +109,8 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				ElementType: types.StringType,
 				Optional:    true,
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(acceptedRiskValidator)},
-				MarkdownDescription: "Exceptions to `fail_on_risks` that stay warnings. Each is `<name>:<object>` from the last " +
-					"line of the message, such as `unread_data_loss:orders`, or a pattern such as `*:test-*`. " +
+				MarkdownDescription: "Exceptions to `fail_on_risks` that stay warnings. Each is `<name>:<object>`, " +
+					"such as `unread_data_loss:orders`, or a pattern such as `*:test-*`. The error of a risk proposes its entry. " +
 					"An entry may end with its last day in UTC: `data_loss:orders@2027-01-31`. Default: none. " +
 					"Environment variable: `KAFKA_ACCEPT_RISKS`, separated by commas.",
 			},

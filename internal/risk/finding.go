@@ -106,5 +106,5 @@ func (f Finding) Quietly() Finding {
 // class or an escape of a pattern.
 var separators = strings.NewReplacer(",", "_", " ", "_", "\n", "_", "\t", "_", "[", "_", "]", "_", `\`, "_")
 
-// ID returns the entry of accept_risks for the finding.
+// ID returns the text that the entries of accept_risks are matched against.
 func (f Finding) ID() string { return string(f.Risk) + ":" + separators.Replace(f.Object) }

@@ -12,7 +12,7 @@ import (
 // a user that accepts a finding today has also accepted it before. Without a pattern, it accepts only its own object.
 func FuzzAcceptRisks(f *testing.F) {
 	for _, entry := range []string{"data_loss:orders", "*:*@2027-01-31", "outage:user/[a-z]*@EXAMPLE.COM", "*:a@2027-1-31", `lockout:\`, ":", "a,b"} {
-		for _, object := range []string{"orders", "user/CN=a, O=b", `user/a\[b]@2020-01-01`} {
+		for _, object := range []string{"orders", "user/CN=a, O=b", `user/a\[b]@2020-01-01`, "user/CN=?.*"} {
 			f.Add(entry, object, uint8(0))
 		}
 	}
@@ -33,7 +33,7 @@ func FuzzAcceptRisks(f *testing.F) {
 			t.Errorf("The proposal for %q is invalid: %v", object, err)
 		case failsOn(finding, proposal, 7):
 			t.Errorf("%q does not accept %q on its last day", proposal, object)
-		case !failsOn(finding, proposal, 8) && !strings.Contains(object, "*"): // A star can match the date.
+		case !failsOn(finding, proposal, 8):
 			t.Errorf("%q accepts %q after its last day", proposal, object)
 		}
 

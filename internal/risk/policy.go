@@ -55,9 +55,13 @@ func (p Policy) Lapsed(f Finding) []string {
 	return sentences
 }
 
+// withoutWildcards makes a pattern that matches only one ID, such as that of the user CN=*.example.com. A class, unlike
+// a backslash, is the same text in HCL and in KAFKA_ACCEPT_RISKS.
+var withoutWildcards = strings.NewReplacer("*", "[*]", "?", "[?]")
+
 // Proposal returns an entry that accepts a finding for a week.
 func (p Policy) Proposal(f Finding) string {
-	return f.ID() + "@" + p.Now.UTC().AddDate(0, 0, 7).Format(time.DateOnly)
+	return withoutWildcards.Replace(f.ID()) + "@" + p.Now.UTC().AddDate(0, 0, 7).Format(time.DateOnly)
 }
 
 // covers reports whether a pattern names a finding. To accept data_loss does not include unread_data_loss, because the
@@ -100,7 +104,7 @@ func CheckAccepted(text string) error {
 
 	name, object, _ := strings.Cut(strings.TrimSuffix(text, date), ":")
 	if object == "" || strings.ContainsAny(text, ", ") {
-		return fmt.Errorf(`%q is not <name>:<object>. Copy the text after "Risk:" from the plan, such as data_loss:orders`, text)
+		return fmt.Errorf("%q is not <name>:<object>, such as data_loss:orders. Copy the entry that the error of the risk proposes", text)
 	}
 	if err := configset.CheckGlob(text); err != nil {
 		return err

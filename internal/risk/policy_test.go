@@ -44,12 +44,35 @@ func TestDatedEntries(t *testing.T) {
 	}
 }
 
+func TestProposalAcceptsOnlyItsOwnObject(t *testing.T) {
+	today := time.Date(2027, 1, 24, 12, 0, 0, 0, time.UTC)
+
+	for _, c := range []struct{ object, other, want string }{
+		{"quota/user=CN=*.example.com", "quota/user=CN=pay.example.com", "quota/user=CN=[*].example.com"},
+		{"topic/*", "topic/orders", "topic/[*]"},
+		{"user/a?[*]", "user/ab[*]", "user/a[?]_[*]_"},
+	} {
+		own, other := Finding{Risk: Outage, Object: c.object}, Finding{Risk: Outage, Object: c.other}
+		policy := Policy{FailOn: Names(), Now: today}
+		policy.Accept = []string{policy.Proposal(own)}
+		if policy.Accept[0] != "outage:"+c.want+"@2027-01-31" || policy.Fails(own) || !policy.Fails(other) {
+			t.Errorf("%q: the proposal is %q", c.object, policy.Accept[0])
+		}
+
+		// The ID of the Risk: line keeps its wildcard, and so does an entry that a user has copied from there.
+		if policy.Accept = []string{own.ID()}; policy.Fails(own) || policy.Fails(other) {
+			t.Errorf("%q no longer accepts both objects", own.ID())
+		}
+	}
+}
+
 func TestInvalidDatedEntries(t *testing.T) {
 	for entry, want := range map[string]string{
 		"data_loss:orders@2027-02-29": "2027-02-29, which is not a date",
 		"data_loss:orders@2027-31-01": "2027-31-01, which is not a date",
 		"data_loss:orders@2027-1-31":  "YYYY-MM-DD",
 		"data_loss:@2027-01-31":       "is not <name>:<object>",
+		"orders@2027-01-31":           "the entry that the error of the risk proposes",
 	} {
 		if err := CheckAccepted(entry); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", entry, err, want)
