@@ -15,6 +15,9 @@ PKG      ?= ./...
 RUN      ?=
 PARALLEL ?= 4
 
+# A $ in a regular expression is no variable of make.
+override RUN := $(value RUN)
+
 # RACE=0 runs tests without the race detector, which is faster.
 RACE ?= 1
 
@@ -130,7 +133,7 @@ lint-headers:
 # Its linter govet has all the checks of go vet.
 .PHONY: lint-go
 lint-go: have-go
-	$(call tool,golangci-lint) run ./...
+	$(call tool,golangci-lint) run $(PKG)
 
 .PHONY: lint-workflows
 lint-workflows: have-go
@@ -258,6 +261,7 @@ test-orders: have-go ## Which writes an apply stops, for random changes of confi
 # SAMPLE=0 tries all flips. MATCH repeats some of a sample: make test-mutation PKG=./internal/risk MATCH='^acls.go:'.
 SAMPLE ?= 100
 MATCH  ?=
+override MATCH := $(value MATCH)
 
 # The tests of a package after a comma also judge the flips.
 mutated := ./internal/configset ./internal/risk,./internal/riskcheck ./internal/riskcheck ./internal/placement \
