@@ -100,14 +100,11 @@ func (r rules) verdictOf(ctx context.Context, id int32, planned configs.Planned)
 	// Neither sign is a proof: a value may wait for a restart, and a message may name a config in another way.
 	v.broker = r.describeBroker(ctx, id)
 	if slices.ContainsFunc(v.broker.Configs, isIgnored) || blamesOtherConfigs(rejected, v.broker) {
-		unchanged := kafkaapi.Alteration{Entity: planned.Entity, Delete: []string{neverSet}, Keep: planned.Declared.Values()}
+		unchanged := kafkaapi.Alteration{Entity: planned.Entity, Delete: []string{configs.NeverSet}, Keep: planned.Declared.Values()}
 		v.ignoresStored = rejectionOf(r.validateAt(ctx, id, unchanged)) != nil
 	}
 	return v
 }
-
-// neverSet is a config whose reset changes nothing.
-const neverSet = "terraform.provider.kafka.unset"
 
 // isIgnored reports whether a broker has not applied a stored config, or the reset of a thread count.
 func isIgnored(c kafkaapi.Config) bool {

@@ -139,8 +139,7 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 	o.diags.Append(diags...)
 	o.diags.Append(shared.WritePrivate(ctx, r.Remember, successorKey, successor{})...) // a failed destroy keeps its private state
 	change, kept := o.destroyChange(next)
-	o.warnKeptByReplacement(kept)
-	if o.diags.HasError() || change.Empty() {
+	if o.diags.HasError() || change.Empty() && len(kept) == 0 {
 		return o.State, o.diags
 	}
 	end, err := o.Run.Begin(ctx, claimed(o.Entity))
@@ -154,9 +153,14 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 			"Another resource of this configuration manages them, so the destroy reset nothing. If you renamed the resource, add a moved block to avoid this.")
 		return o.State, o.diags
 	}
-	err = o.change(ctx, change)
+	if change.Empty() {
+		err = o.checkWritable(ctx)
+	} else {
+		err = o.change(ctx, change)
+	}
 	switch {
 	case err == nil:
+		o.warnKeptByReplacement(kept)
 	case isMissing(err): // without the entity, there is nothing to reset
 	case o.availability(ctx, o.Entity, err) == gone:
 		o.diags.AddWarning(fmt.Sprintf("The configs of %s were not reset", o.Entity), "The cluster does not know it any more, so there is nothing to reset.")
@@ -164,6 +168,20 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 		o.fail(ctx, err)
 	}
 	return o.State, o.diags
+}
+
+// NeverSet is a config whose reset changes nothing.
+const NeverSet = "terraform.provider.kafka.unset"
+
+// checkWritable returns the error that any write would get, such as a failed login. It stops a replacement while the
+// resource still has its state. A create that fails leaves none, so nothing would reset a declared purge or secret later.
+func (o *operation) checkWritable(ctx context.Context) error {
+	probe := kafkaapi.Alteration{Entity: o.Entity, Delete: []string{NeverSet}}
+	err := o.Run.Kafka.AlterConfigs(ctx, []kafkaapi.Alteration{probe}, true)[0].Err
+	if IsRejection(err) || errors.Is(err, kafkaapi.ErrNotValidated) || errors.Is(err, kafkaapi.ErrHiddenValues) {
+		return nil // These concern only the probe.
+	}
+	return err
 }
 
 // write sends a change and waits until brokers show it. It warns if the change has not taken effect.

@@ -10,8 +10,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
-const keptSummary = "Unmanaged configs of %s keep their values"
-
 // ofOtherTools returns those of the keys that are unmanaged, and that the state has not recorded as declared.
 func (o *operation) ofOtherTools(keys []string) []string {
 	return slices.DeleteFunc(without(keys, o.prior.DeclaredKeys), func(key string) bool { return !o.unmanaged.Match(key) })
@@ -21,7 +19,17 @@ func (o *operation) ofOtherTools(keys []string) []string {
 // state has such configs after an import, which does not know unmanaged_keys. Terraform also shows the warning for -replace.
 func (o *operation) warnUnmanaged(planned Values) {
 	removed := without(o.prior.Keys(), slices.Concat(planned.state().Keys(), o.Config.desired().Keys()))
-	kept := o.ofOtherTools(removed)
+	o.warnKept("The plan shows the removal of these unmanaged configs", o.ofOtherTools(removed))
+}
+
+// warnKeptByReplacement names the configs that the destroy of a replacement leaves, although the diff has removed them.
+// The plan cannot always name them, because the provider does not learn of -replace while Terraform shows its warnings.
+func (o *operation) warnKeptByReplacement(kept []string) {
+	o.warnKept("The replacement of the resource does not reset these configs, because its unmanaged_keys matches them", kept)
+}
+
+// warnKept names the configs that leave only the state, if there are any.
+func (o *operation) warnKept(introduction string, kept []string) {
 	if len(kept) == 0 {
 		return
 	}
@@ -30,15 +38,6 @@ func (o *operation) warnUnmanaged(planned Values) {
 	if o.Entity.Type == kafkaapi.EntityTopic {
 		exception = ", unless the plan replaces the topic itself"
 	}
-	o.diags.AddWarning(fmt.Sprintf(keptSummary, o.Entity), fmt.Sprintf("The plan shows the removal of these unmanaged configs: %s. "+
-		"The apply removes them only from the state, so they keep their values in Kafka%s.", display.AllNames(kept), exception))
-}
-
-// warnKeptByReplacement names the configs that the destroy of a replacement leaves, although the diff has removed them.
-// The plan cannot always name them, because the provider does not learn of -replace while Terraform shows its warnings.
-func (o *operation) warnKeptByReplacement(kept []string) {
-	if len(kept) > 0 {
-		o.diags.AddWarning(fmt.Sprintf(keptSummary, o.Entity), fmt.Sprintf("The replacement of the resource does not reset these "+
-			"configs, because its unmanaged_keys matches them: %s. It removes them only from the state.", display.AllNames(kept)))
-	}
+	o.diags.AddWarning(fmt.Sprintf("Unmanaged configs of %s keep their values", o.Entity), fmt.Sprintf(
+		"%s: %s. The apply removes them only from the state, so they keep their values in Kafka%s.", introduction, display.AllNames(kept), exception))
 }

@@ -32,9 +32,9 @@ type fakeCluster struct {
 	isOffline atomic.Bool
 	// isSilent says that a Metadata request which names the topic gets no response.
 	isSilent atomic.Bool
-	// deniesWrites says that the principal may not write the configs of the topic.
-	deniesWrites atomic.Bool
-	writes       atomic.Int32
+	// refusal is the response to a write of the topic's configs, and to its validation.
+	refusal atomic.Pointer[kerr.Error]
+	writes  atomic.Int32
 
 	offline  *kmsg.MetadataResponse
 	defaults map[string]*string
@@ -82,9 +82,9 @@ func (c *fakeCluster) respond(request kmsg.Request) kmsg.Response {
 		if request.Resources[0].ResourceType == kmsg.ConfigResourceTypeBroker {
 			return c.alterDefault(request)
 		}
-		if c.deniesWrites.Load() {
+		if refusal := c.refusal.Load(); refusal != nil {
 			denied := kmsg.IncrementalAlterConfigsResponseResource{
-				ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: orders, ErrorCode: kerr.TopicAuthorizationFailed.Code,
+				ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: orders, ErrorCode: refusal.Code,
 			}
 			return &kmsg.IncrementalAlterConfigsResponse{Version: request.Version, Resources: []kmsg.IncrementalAlterConfigsResponseResource{denied}}
 		}

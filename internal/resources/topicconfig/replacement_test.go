@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
@@ -108,17 +110,38 @@ func TestReplacementResetsTheConfigsOfAnotherTopic(t *testing.T) {
 }
 
 func TestDestroyAfterAFailedReplacementResetsAllConfigsOfTheState(t *testing.T) {
-	c := startFake(t, configs{"flush.ms": "1", "retention.ms": "-1"})
-	r := c.importOrders()
-	plan := c.tf.Walk().Replace(r, leaving("retention.ms"))
+	for name, config := range map[string]values{
+		"its destroy resets a config": leaving("retention.ms"),
+		"only its create writes":      leaving("retention.ms").With("config", configs{"flush.ms": "2"}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := startFake(t, configs{"flush.ms": "1", "retention.ms": "-1"})
+			r := c.importOrders()
+			plan := c.tf.Walk().Replace(r, config)
 
-	c.deniesWrites.Store(true)
-	c.tf.ApplyPlan(plan).Errors().One(t).Expect(t, "ALTER_CONFIGS")
-	if strings.Contains(r.Private(), "successor") {
-		t.Errorf("The private state is %s", r.Private())
+			c.refusal.Store(kerr.TopicAuthorizationFailed)
+			said := c.tf.ApplyPlan(plan)
+			said.One(t).Expect(t, "Cannot destroy", "ALTER_CONFIGS")
+			if len(said) > 1 {
+				t.Errorf("A failed destroy has warnings:\n%s", said)
+			}
+			if strings.Contains(r.Private(), "successor") {
+				t.Errorf("The private state is %s", r.Private())
+			}
+
+			c.refusal.Store(nil)
+			c.tf.Destroy(r).None(t)
+			c.expectNames()
+		})
 	}
+}
 
-	c.deniesWrites.Store(false)
-	c.tf.Destroy(r).None(t)
-	c.expectNames()
+// A platform may reject the name of the config with which the destroy tries its rights.
+func TestReplacementThatResetsNothingPassesAPolicy(t *testing.T) {
+	c := startFake(t, configs{"retention.ms": "-1"})
+	plan := c.tf.Walk().Replace(c.importOrders(), leaving("*"))
+
+	c.refusal.Store(kerr.PolicyViolation)
+	c.tf.ApplyPlan(plan).OneWarning(t).Expect(t, keptByReplacement, "unless the plan replaces the topic itself")
+	c.expectWrites(0)
 }
