@@ -31,9 +31,6 @@ func settingsOf(ctx context.Context, b block) (run *runstate.Run, client kafkaap
 	run.Risks = riskPolicy(b, &diags)
 	run.SetsAcceptRisks, run.SetsDeletableTopics = b.has(attrAcceptRisks), b.has(attrDeletableTopics)
 	run.ProtectedPrincipals = protectedPrincipals(b.value(attrProtected), &diags)
-	if b.has(attrUnmanagedKeys) {
-		run.IgnoredUnmanagedKeys = b.variable(attrUnmanagedKeys, variableOf(attrUnmanagedKeys)).list()
-	}
 
 	mayBeUnknown := []string{attrDeletableTopics, attrFailOnRisks, attrAcceptRisks, attrProtected}
 	for _, attribute := range b.unknown() {
@@ -71,6 +68,9 @@ func settingsOf(ctx context.Context, b block) (run *runstate.Run, client kafkaap
 
 	run.PlanValidation = parse(b.value(attrPlanValidation), runstate.ValidationError, parsePlanValidation, &diags)
 	run.UnmanagedKeys = checkedList(b.value(attrUnmanagedKeys), configset.CheckGlob, &diags)
+	if b.has(attrUnmanagedKeys) {
+		run.IgnoredUnmanagedKeys = b.variable(attrUnmanagedKeys, variableOf(attrUnmanagedKeys)).list()
+	}
 	return run, client, diags
 }
 
