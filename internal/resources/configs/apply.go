@@ -179,7 +179,7 @@ func (o *operation) checkWritable(ctx context.Context) error {
 	probe := kafkaapi.Alteration{Entity: o.Entity, Delete: []string{NeverSet}}
 	err := o.Run.Kafka.AlterConfigs(ctx, []kafkaapi.Alteration{probe}, true)[0].Err
 	if IsRejection(err) || errors.Is(err, kafkaapi.ErrNotValidated) || errors.Is(err, kafkaapi.ErrHiddenValues) {
-		return nil // These concern only the probe.
+		return nil // These may concern only the probe, and must not stop a replacement that would pass.
 	}
 	return err
 }
