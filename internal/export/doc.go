@@ -13,6 +13,6 @@
 //	check.go      whether Terraform can import an object
 //	names.go      names of resources
 //	files.go      HCL, and the files
-//	promise.go    what the output says about the next plan
+//	warnings.go   warns of what the next apply can reset or delete
 //	list.go       the lines and the exit code of -list
 package export
