@@ -35,5 +35,5 @@ func TieredMoves(topics []string) []Finding {
 		"Tiered storage and retention.bytes are set for: "+display.AllNames(topics)+". "+
 			"A new replica can become the leader right after its copy. It can then overestimate the size of its partition, "+
 			"and delete the oldest records (KAFKA-20732). It is safe after a minute as a follower. "+
-			`Before you apply, follow "Tiered storage" in the guide "Managed services and other brokers".`)}
+			`Before you apply, follow the guide "Tiered storage".`)}
 }

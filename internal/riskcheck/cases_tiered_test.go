@@ -30,7 +30,7 @@ func withOwnConfigs(change string) []Change {
 func tieredMoveCases() cases {
 	orders := func(configs string) given { return given{kafka39, ordersOn23(configs)} }
 	limited, unlimited := orders(tieredLimited), orders(tieredOn)
-	noted := want{note(`A move can delete the oldest records of topic "orders"`, "set for: orders.", tieredFault, `"Tiered storage"`)}
+	noted := want{note(`A move can delete the oldest records of topic "orders"`, "set for: orders.", tieredFault, `the guide "Tiered storage"`)}
 	noRead := []request{readTopicConfigs}
 	ownMove := func() *Moves { return away(1, 2).by("own") }
 
