@@ -7,7 +7,7 @@
 //	attributes.go     the attributes, their schema and validation
 //	plan.go           the planned change, and its validation by brokers
 //	warnings.go       names the values that a change resets or overwrites
-//	unmanaged.go      which unmanaged configs an update or a replacement keeps
+//	unmanaged.go      names the configs that an update or a replacement leaves in effect
 //	slips.go          warns about a retention that may have the wrong unit, and an empty cleanup policy
 //	standin.go        validates a topic under another name, for a principal that may not write
 //	described.go      checks a change that brokers did not validate against their descriptions

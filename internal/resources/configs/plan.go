@@ -50,7 +50,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned := plannedValues(r.Config)
 	if !p.manages(r.Config) {
 		planned.Config = r.State.Config
-		return planned, nil
+		return planned, p.warnNoLongerDeclared(ctx, r)
 	}
 	o := p.begin(ctx, r, updating, true)
 	o.claim()
