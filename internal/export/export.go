@@ -183,8 +183,6 @@ type export struct {
 	skipped []string
 	// missing is the number of objects that the provider cannot read, or that Terraform cannot import.
 	missing int
-	// changed is the number of topics that the first plan changes.
-	changed int
 	// hidden are the configs whose values Kafka does not return.
 	hidden []string
 }
@@ -288,7 +286,6 @@ func (e *export) admitToFiles(ctx context.Context, k kind, l listed) bool {
 		return false
 	}
 	if pending, ok := r["reassignment_pending"]; ok && pending.RawEquals(cty.True) {
-		e.changed++
 		e.warn(fmt.Sprintf("Topic %q has a reassignment in progress, or the throttle of an earlier one. "+
 			"Apply waits for the reassignment and removes the throttle.", r.text("id")))
 	}
@@ -327,7 +324,8 @@ func (e *export) write() error {
 	return nil
 }
 
-// summarize prints the names of the files and the next steps.
+// summarize prints the names of the files and the next steps. It cannot say what the plan changes, because the plan also
+// depends on the other files of the directory, its state and its environment.
 func (e *export) summarize() {
 	fmt.Fprintf(e.out, "\nWrote %s:\n", english.Plural(e.resources, "resource", ""))
 	for _, f := range e.files {
@@ -345,7 +343,7 @@ func (e *export) summarize() {
 	}
 	fmt.Fprintln(e.out, "  terraform init")
 	fmt.Fprintln(e.out, "  terraform plan")
-	fmt.Fprintf(e.out, "\n%s\n", e.aboutThePlan())
+	fmt.Fprintln(e.out, "\nIf the plan only imports, its apply writes nothing to Kafka. Otherwise check each change and warning before you apply it:")
 	fmt.Fprintln(e.out, "  terraform apply")
 	fmt.Fprintf(e.out, "\nAfter the apply, delete the import blocks:\n  rm *%s\n", importSuffix)
 }

@@ -201,8 +201,8 @@ func TestAccExport_variableBesideASecret(t *testing.T) {
 	w := workspace(t, h.Requests.BootstrapServers())
 	w.Setenv("KAFKA_UNMANAGED_KEYS", variable)
 	code, output := run(t, w, h.Cluster.BootstrapServers(), "topics", "broker_configs", "-name-regex", "^1$|"+topic)
-	if code != export.Complete || !strings.Contains(output, promise) {
-		t.Fatal("The export is not complete, or promises nothing")
+	if code != export.Complete || strings.Contains(output, "KAFKA_UNMANAGED_KEYS") {
+		t.Fatal("The export is not complete, or its files need the variable")
 	}
 
 	h.Requests.Reset()

@@ -88,7 +88,7 @@ func TestAccExport_summary(t *testing.T) {
 	args := []string{"topics", "topics", "-force", "-name-regex", topic, "-dir", w.Path("it's [$(x)]")}
 
 	_, first := run(t, w, servers, args...)
-	if !strings.Contains(first, "changes 1 topic") {
+	if !strings.Contains(first, "removes the throttle") || !strings.Contains(first, aboutThePlan) {
 		t.Error("The output does not announce the change")
 	}
 	_, output := run(t, w, servers, args...)

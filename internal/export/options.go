@@ -16,7 +16,7 @@ import (
 const usage = `Usage: terraform-provider-kafka export [options] [kinds]
 
 Writes the configuration of an existing cluster, with import blocks. The next terraform
-plan imports everything. The output warns if that plan can also change something.
+plan imports everything.
 
 To find the objects that no state manages, use -list, and -managed for each state.
 

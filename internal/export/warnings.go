@@ -6,36 +6,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/dustin/go-humanize/english"
 )
 
 // harmOfForce follows a sentence about the files that the directory had before.
 const harmOfForce = "If you have applied them, the next apply can then delete the objects and reset the configs that the new files lack."
 
-// aboutThePlan returns the sentence before the command that applies. It promises a plan without changes only if
-// neither an earlier state nor the environment of that plan can matter.
-func (e *export) aboutThePlan() string {
-	if len(e.existing) > 0 || e.needsVariable() {
-		return "Read the plan and its warnings before you apply it:"
-	}
-
-	changes := "nothing in Kafka"
-	if e.changed > 0 {
-		changes = english.Plural(e.changed, "topic", "") + " (see the warnings)"
-	}
-	return fmt.Sprintf("The plan imports all resources and changes %s. Apply it:", changes)
-}
-
-// needsVariable reports whether KAFKA_UNMANAGED_KEYS has entries that no new provider block gets.
-func (e *export) needsVariable() bool {
-	writesAttribute := e.providers == "" && len(e.hidden) > 0
-	return len(e.unmanaged) > 0 && !writesAttribute
-}
-
-// warnOfVariable shows the entries of KAFKA_UNMANAGED_KEYS if the next plan may lack them.
+// warnOfVariable shows the entries of KAFKA_UNMANAGED_KEYS if no new provider block gets them.
 func (e *export) warnOfVariable() {
-	if e.needsVariable() {
+	writesAttribute := e.providers == "" && len(e.hidden) > 0
+	if len(e.unmanaged) > 0 && !writesAttribute {
 		e.warn("The files lack the configs that KAFKA_UNMANAGED_KEYS names. A plan that lacks these entries resets those configs. " +
 			"Add them to unmanaged_keys of the provider block, which hides the variable: " + string(literal(textList(e.unmanaged)).Bytes()))
 	}

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	promise    = "The plan imports all resources and changes nothing in Kafka. Apply it:\n  terraform apply"
-	noPromise  = "Read the plan and its warnings before you apply it:\n  terraform apply"
+	aboutThePlan = "\nIf the plan only imports, its apply writes nothing to Kafka. " +
+		"Otherwise check each change and warning before you apply it:\n  terraform apply"
 	harm       = "delete the objects and reset the configs that the new files lack"
 	fakeSecret = "ssl.key.password"
 	ownBlock   = `provider "kafka" {}`
@@ -106,7 +106,7 @@ const (
 func TestAttributeForASecretHasTheEntriesOfTheVariable(t *testing.T) {
 	f := newFakeExport(t, oddVariable)
 
-	expectCounts(t, f.run(export.Complete, "topics", "broker_configs"), map[string]int{promise: 1, "KAFKA_UNMANAGED_KEYS": 0})
+	expectCounts(t, f.run(export.Complete, "topics", "broker_configs"), map[string]int{aboutThePlan: 1, "KAFKA_UNMANAGED_KEYS": 0})
 	expectCounts(t, f.read("provider.tf"), map[string]int{
 		"This attribute hides KAFKA_UNMANAGED_KEYS.\n  unmanaged_keys = [\"" + fakeSecret + `", ` + oddEntries: 1,
 	})
@@ -125,7 +125,7 @@ func TestExportShowsTheEntriesThatItDoesNotWrite(t *testing.T) {
 			f.write("main.tf", c.mainFile)
 
 			expectCounts(t, f.run(export.Complete, c.kind), map[string]int{
-				"The plan imports": 0, noPromise: 1, "KAFKA_UNMANAGED_KEYS": 1, "which hides the variable: " + c.list + "\n": 1,
+				aboutThePlan: 1, "KAFKA_UNMANAGED_KEYS": 1, "which hides the variable: " + c.list + "\n": 1,
 			})
 			if c.mainFile == "" { // The attribute would hide the entries that a pipeline adds later.
 				expectCounts(t, f.read("provider.tf"), map[string]int{"unmanaged_keys": 0})
@@ -134,11 +134,20 @@ func TestExportShowsTheEntriesThatItDoesNotWrite(t *testing.T) {
 	}
 }
 
-func TestExportKeepsItsPromiseWithoutEntriesAndOldFiles(t *testing.T) {
+func TestExportIsQuietWithoutEntriesAndOldFiles(t *testing.T) {
 	f := newFakeExport(t, " , ")
 	f.write("acls.tf", "")
 
-	expectCounts(t, f.run(export.Complete, "topics", "-force"), map[string]int{promise: 1, "Warning": 0})
+	expectCounts(t, f.run(export.Complete, "topics", "-force"), map[string]int{aboutThePlan: 1, "Warning": 0})
+}
+
+// The plan also covers the files of the first export, whose objects may have changed since.
+func TestSecondExportPromisesNoPlanWithoutChanges(t *testing.T) {
+	f := newFakeExport(t, "")
+
+	for _, kind := range []string{"broker_configs", "topics"} {
+		expectCounts(t, f.run(export.Complete, kind), map[string]int{aboutThePlan: 1, "changes nothing": 0})
+	}
 }
 
 func TestErrorThatOffersForceNamesItsHarm(t *testing.T) {
@@ -151,7 +160,7 @@ func TestErrorThatOffersForceNamesItsHarm(t *testing.T) {
 	expectCounts(t, f.read("topics.tf"), map[string]int{"shipping": 0})
 }
 
-func TestForcedExportWarnsOnceAndPromisesNothing(t *testing.T) {
+func TestForcedExportWarnsOnce(t *testing.T) {
 	const lacksManaged = "The new topics.tf lacks the objects of -managed"
 	state := filepath.Join(t.TempDir(), "state.json")
 	if err := os.WriteFile(state, []byte(`{"version": 4, "resources": [{"mode": "managed", "type": "kafka_topic",
@@ -163,8 +172,8 @@ func TestForcedExportWarnsOnceAndPromisesNothing(t *testing.T) {
 		args []string
 		want map[string]int
 	}{
-		"other objects":     {[]string{"-name-regex", "shipping"}, map[string]int{noPromise: 1, lacksManaged: 0}},
-		"managed objects":   {[]string{"-managed", state}, map[string]int{noPromise: 1, lacksManaged: 1}},
+		"other objects":     {[]string{"-name-regex", "shipping"}, map[string]int{aboutThePlan: 1, lacksManaged: 0}},
+		"managed objects":   {[]string{"-managed", state}, map[string]int{aboutThePlan: 1, lacksManaged: 1}},
 		"no object is left": {[]string{"-name-regex", "none"}, map[string]int{"There is nothing to export.": 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -172,7 +181,7 @@ func TestForcedExportWarnsOnceAndPromisesNothing(t *testing.T) {
 			f.run(export.Complete, "topics", "-name-regex", "billing")
 
 			output := f.run(export.Complete, append(c.args, "topics", "-force")...)
-			expectCounts(t, output, map[string]int{"The plan imports": 0, "Warning:": 1, harm: 1, "create deleted objects again": 1})
+			expectCounts(t, output, map[string]int{"Warning:": 1, harm: 1, "create deleted objects again": 1})
 			expectCounts(t, output, c.want)
 		})
 	}
