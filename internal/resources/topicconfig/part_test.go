@@ -4,6 +4,7 @@ package topicconfig_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-framework/attr"
@@ -28,11 +29,13 @@ func (p privateState) SetKey(_ context.Context, key string, value []byte) diag.D
 
 // optional is a topic whose config attribute may be absent, as in a resource that manages more than
 // configs. Its methods plan, apply and refresh like Terraform, and fail the test if there is an error
-// or a warning.
+// or an unexpected warning.
 type optional struct {
 	bench
 	part    *configspart.Part
 	request configspart.Request
+	// warnsWithoutConfig is set if a plan without config must name the configs that stay in effect.
+	warnsWithoutConfig bool
 }
 
 func newOptional(t *testing.T, own configs) *optional {
@@ -70,6 +73,13 @@ func (o *optional) plan(config types.Map) types.Map {
 	var diags diag.Diagnostics
 	o.request.Config.Config = config
 	o.request.Plan, diags = o.part.PlanUpdate(o.t.Context(), o.request)
+	if o.warnsWithoutConfig && config.IsNull() {
+		title := fmt.Sprintf("Configs of topic %q are no longer declared, and stay in effect", o.topic)
+		if len(diags) == 0 || diags[0].Severity() != diag.SeverityWarning || diags[0].Summary() != title {
+			o.t.Fatalf("The plan has %v, want the warning %q", diags, title)
+		}
+		diags = diags[1:]
+	}
 	o.check(diags)
 	return o.request.Plan.Config
 }
@@ -144,6 +154,7 @@ func TestOptionalConfigIsManagedWhilePresent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o := newOptional(t, configs{"segment.ms": "3600000"})
 			o.create(c.applied)
+			o.warnsWithoutConfig = len(c.applied.Elements()) > 0
 			if planned := o.plan(c.next); !planned.Equal(c.planned) {
 				t.Errorf("Planned %s, want %s", planned, c.planned)
 			}
