@@ -26,6 +26,8 @@ type declaration struct {
 	config  values
 	needs   string // the address in depends_on, or empty
 	want    facts
+	// droppedConfig is set for a kafka_topic without config that had one in an earlier round.
+	droppedConfig bool
 }
 
 func (d declaration) typeName() string { return typeOf(d.address) }

@@ -299,16 +299,20 @@ func (p *inProcess) expectEmpty(config []declaration) error {
 		return fmt.Errorf("the second plan: %w", err)
 	}
 	var all []error
-	unmanaged := map[string]bool{}
+	unmanaged, droppedConfig := map[string]bool{}, map[string]bool{}
 	for _, d := range config {
-		unmanaged[d.address] = d.config["config"] == nil
+		unmanaged[d.address], droppedConfig[d.address] = d.config["config"] == nil, d.droppedConfig
 	}
 	for _, s := range steps {
 		if s.plan == nil {
 			all = append(all, fmt.Errorf("%s is in state after its destroy", s.address))
 			continue
 		}
-		if s.plan.Action != acctest.NoOp || len(s.plan.Diagnostics) > 0 {
+		// A topic that has dropped its config attribute rightly names the configs that it still has.
+		unexpected := slices.ContainsFunc(s.plan.Diagnostics, func(d acctest.Diagnostic) bool {
+			return !droppedConfig[s.address] || !strings.HasSuffix(d.Summary, "are no longer declared, and stay in effect")
+		})
+		if s.plan.Action != acctest.NoOp || unexpected {
 			all = append(all, fmt.Errorf("the second plan of %s is not empty, but a %s\nfrom %v\nto   %v\n%s", s.address, s.plan.Action, s.plan.Before, s.plan.After, s.plan.Diagnostics))
 			continue
 		}

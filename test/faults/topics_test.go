@@ -27,6 +27,7 @@ func (w *world) existing(i int) string { return w.name(i) + "-existing" }
 type shape struct {
 	partitions, factor int
 	configs            owner
+	droppedConfig      bool
 }
 
 // owner manages the configs of a topic.
@@ -59,11 +60,12 @@ func (w *world) newTopics() []declaration {
 			continue
 		}
 		name := w.declared(i)
-		to := shape{1 + w.random.IntN(3), 1 + w.random.IntN(3), owner(w.random.IntN(3))}
+		to := shape{partitions: 1 + w.random.IntN(3), factor: 1 + w.random.IntN(3), configs: owner(w.random.IntN(3))}
 		if was, exists := before[name]; exists {
 			if was.configs == inResource && to.configs == inTopic {
 				to.configs = inResource // the plan would ask for a removed block
 			}
+			to.droppedConfig = to.configs != inTopic && (was.configs == inTopic || was.droppedConfig)
 			// Fewer partitions replace the topic, which resets the configs that another resource manages.
 			if to.configs != inTopic || w.keepsPartitions || w.chance(75) {
 				to.partitions = max(to.partitions, was.partitions)
@@ -78,6 +80,7 @@ func (w *world) newTopics() []declaration {
 			config:  values{"name": name, "partitions": to.partitions, "replication_factor": to.factor, "deletion_protection": false},
 			want:    facts{partitionsOf(name): strconv.Itoa(to.partitions), factorOf(name): strconv.Itoa(to.factor), replicasOf(name): anything, configsOf(acctest.Topic(name)): anything},
 		}
+		topic.droppedConfig = to.droppedConfig
 		config := w.topicConfigs()
 		managed := facts{configsOf(acctest.Topic(name)): text(config)}
 		switch to.configs {
