@@ -164,15 +164,20 @@ func (c *cluster) moveWithThrottle(d dice) {
 		return
 	}
 
-	m := &move{began: time.Now(), foreign: true, rate: p.size / 400}
-	c.beginForeignMove(p, append(slices.Clone(p.replicas[1:]), others[0]), m)
+	c.beginThrottledMove(p, append(slices.Clone(p.replicas[1:]), others[0]), p.size/400)
 	c.counts["throttles of another tool"]++
+}
+
+// beginThrottledMove starts a reassignment with one new replica and a throttle, without the balance.
+func (c *cluster) beginThrottledMove(p *partition, to []int32, bytesPerSecond int64) {
+	m := &move{began: time.Now(), foreign: true, rate: bytesPerSecond}
+	c.beginForeignMove(p, to, m)
 
 	var leaders []string
 	for _, id := range p.former() {
 		leaders = append(leaders, p.entry(id))
 	}
-	lists := map[string]string{leaderList: strings.Join(leaders, ","), followerList: p.entry(others[0])}
+	lists := map[string]string{leaderList: strings.Join(leaders, ","), followerList: p.entry(p.adding[0])}
 	c.alter(kafkaapi.Alteration{Entity: kafkaapi.Topic(p.topic), Set: lists})
 
 	rate := strconv.FormatInt(m.rate, 10)
