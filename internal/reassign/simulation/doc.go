@@ -30,6 +30,7 @@
 //	wayout_test.go              the last applies, which follow the advice of errors until the plan is empty
 //	ending_test.go              the measure that these applies lower, and a cluster whose shares change
 //	lag_test.go                 moves that end just before an apply, while brokers still show them
+//	topicmove_test.go           the move of a topic's resource, which has the same rate
 //	tolerance_test.go           how even a balance must end, and a cluster that allows it
 //	balance_invariants_test.go  what must hold for a balance
 package simulation

@@ -26,7 +26,8 @@ const (
 	throttleSummary = "Replication throttle of the balance"
 
 	// maxRounds limits how often one apply moves replicas. One round is enough unless partitions were moving before, or
-	// other resources have changed topics meanwhile.
+	// other resources have changed topics meanwhile. A round that waits for the resource of a topic does not count,
+	// because Terraform starts only a few resources at a time.
 	maxRounds = 3
 )
 
@@ -75,10 +76,13 @@ func (a *applying) balance(ctx context.Context) {
 		w = a.decide(ctx)
 	}
 
-	for round := 0; w != nil && round < maxRounds; round++ {
+	for round := 0; w != nil && round < maxRounds; {
 		part := a.nextPart(w)
 		if part == nil {
 			break
+		}
+		if !part.followsTopic() {
+			round++
 		}
 		a.run.ApplyFacts().AskSilentBrokers()
 		if a.diags.Append(a.obstacles(ctx, part)...); a.diags.HasError() {
@@ -167,10 +171,10 @@ func (a *applying) demotions(w *work) *work {
 		a.diags.Append(impossible(err))
 		return nil
 	}
-	if len(part.moves) == 0 {
+	part.skipsOthers = true
+	if len(part.moves) == 0 && !part.followsTopic() {
 		return nil
 	}
-	part.skipsOthers = true
 	return part
 }
 

@@ -72,6 +72,8 @@ type partition struct {
 	isMoving       bool
 	// isOwn: an apply of the balance has begun its reassignment.
 	isOwn bool
+	// isOfTopic: the resource of its topic seems to have begun its reassignment.
+	isOfTopic bool
 	// isUnsettled: the brokers may show replicas that it no longer has.
 	isUnsettled bool
 	// size is that of one replica, -1 if it is unknown.

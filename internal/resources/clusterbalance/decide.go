@@ -22,7 +22,7 @@ type work struct {
 	mostCapacity map[int32]int64
 	// isUnwell: a broker is not well, so the work only empties and demotes.
 	isUnwell bool
-	// skipsOthers: a limit keeps the work from copying, so the apply does not wait for the reassignments of other tools.
+	// skipsOthers: a limit keeps the work from copying, so the apply waits for the reassignments of others only to demote.
 	skipsOthers bool
 
 	// moves has the new replicas of the partitions that change. holds has those that cannot move now.

@@ -25,7 +25,9 @@ type earlier struct {
 	creates bool
 }
 
-// recognize marks the reassignments in progress that an earlier apply of the balance has begun.
+// recognize marks the reassignments in progress that an earlier apply of the balance has begun, and those of a topic's
+// resource. Both have the same rate. But the balance keeps the number of replicas, and a topic outside keep can declare
+// only that number.
 func (e earlier) recognize(ctx context.Context, kafka throttle.Kafka, c *cluster) {
 	var moves []reassign.Move
 	doubtful := map[overview.PartitionID]*partition{}
@@ -39,7 +41,9 @@ func (e earlier) recognize(ctx context.Context, kafka throttle.Kafka, c *cluster
 	}
 
 	for _, move := range throttle.FindOwn(ctx, kafka, moves, e.throttle, e.rates) {
-		doubtful[overview.PartitionID{Topic: move.Topic, Number: move.Partition}].isOwn = true
+		p := doubtful[overview.PartitionID{Topic: move.Topic, Number: move.Partition}]
+		p.isOfTopic = len(p.target) != len(p.former)
+		p.isOwn = !p.isOfTopic
 	}
 }
 
@@ -54,7 +58,7 @@ func (c *cluster) ownMoves() map[string][]int32 {
 	return moving
 }
 
-// hasForeignMoves reports whether another tool is moving a partition.
+// hasForeignMoves reports whether another tool or resource is moving a partition.
 func (c *cluster) hasForeignMoves() bool {
 	for p := range c.partitions {
 		if p.isMoving && !p.isOwn {
@@ -80,14 +84,20 @@ func (w *work) awaits(p *partition) bool { return w.resumes(p) || w.follows(p) }
 // resumes reports whether an apply takes over the balance's own reassignment of a partition.
 func (c *cluster) resumes(p *partition) bool { return p.isMoving && p.isOwn && c.canEnd(p) }
 
-// follows reports whether an apply waits for a reassignment of another tool, because that takes a replica off a broker
-// to empty.
+// follows reports whether an apply waits for a reassignment that is not its own: one that takes a replica off a broker
+// to empty, or one of a topic's resource that keeps the balance from emptying or demoting a broker.
 func (w *work) follows(p *partition) bool {
-	if !p.isMoving || p.isOwn || w.skipsOthers {
+	if !p.isMoving || p.isOwn || !w.canEnd(p) {
 		return false
 	}
 
-	return placement.HasAny(placement.Added(p.target, p.former), w.goal.toEmpty) && w.canEnd(p)
+	empties := placement.HasAny(placement.Added(p.target, p.former), w.goal.toEmpty) || p.isOfTopic && p.isOn(w.goal.toEmpty)
+	return empties && !w.skipsOthers || p.isOfTopic && w.isDemoted(p.Leader)
+}
+
+// followsTopic reports whether an apply waits for a reassignment of a topic's resource.
+func (w *work) followsTopic() bool {
+	return slices.ContainsFunc(slices.Collect(w.partitions), func(p *partition) bool { return p.isOfTopic && w.follows(p) })
 }
 
 // waitJobs returns a job of the executor for each topic with reassignments to follow.

@@ -38,6 +38,7 @@ func TestAccClusterBalance_story(t *testing.T) {
 	for _, release := range acctest.Releases(t, "testdata", "settled.json") {
 		t.Run("state of "+release, func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t), release) })
 	}
+	t.Run("revert of a move", func(t *testing.T) { revertBesideBalance(newHarness(t, cluster), cli.New(t)) })
 	t.Run("throttle of another tool", func(t *testing.T) { keepOtherThrottle(newHarness(t, cluster)) })
 	t.Run("another tool empties a broker", func(t *testing.T) { awaitOtherTool(newHarness(t, cluster)) })
 	t.Run("lost target", func(t *testing.T) { loseTarget(newHarness(t, cluster)) })

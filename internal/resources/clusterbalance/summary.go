@@ -220,11 +220,11 @@ func (w *work) notes(c conditions) (notes []string) {
 		notes = append(notes, fmt.Sprintf("The bytes with a + leave out %s of unknown size.", display.Count(unknownSizes, "partition")))
 	}
 	if foreign > 0 {
-		notes = append(notes, fmt.Sprintf("Another tool seems to be moving %s. The table counts the new replicas. "+
-			"Apply does not wait for them, and leaves their throttle.", display.Count(foreign, "partition")))
+		notes = append(notes, fmt.Sprintf("Another tool or resource seems to be moving %s. The table counts the new replicas. "+
+			"The balance does not wait for them, and leaves their throttle.", display.Count(foreign, "partition")))
 	}
 	if followed > 0 {
-		notes = append(notes, fmt.Sprintf("Another tool seems to be moving %s off a broker in brokers_to_empty. "+
+		notes = append(notes, fmt.Sprintf("Another tool or resource seems to be moving %s of a broker to empty or demote. "+
 			"Apply waits for them, and leaves their throttle.", display.Count(followed, "partition")))
 	}
 	if lastCopies > 0 {
