@@ -30,8 +30,11 @@ type base[Config any] struct {
 	// failure is the summary of errors, such as "Cannot elect leaders".
 	failure string
 	// do runs the action. An interrupt ends its context.
-	do  func(ctx context.Context, run *runstate.Run, config Config, p *progress) diag.Diagnostics
-	run *runstate.Run
+	do func(ctx context.Context, run *runstate.Run, config Config, p *progress) diag.Diagnostics
+	// lacks reports whether the cluster lacks the request of the action, and may be nil. unsupported is the error then.
+	lacks       func(ctx context.Context, kafka *kafkaapi.Client) bool
+	unsupported string
+	run         *runstate.Run
 }
 
 // Metadata returns the type name.
@@ -47,14 +50,15 @@ func (b *base[Config]) Configure(_ context.Context, req action.ConfigureRequest,
 // Invoke runs the action.
 func (b *base[Config]) Invoke(ctx context.Context, req action.InvokeRequest, resp *action.InvokeResponse) {
 	var config Config
-	if !req.Config.Raw.IsNull() { // an action without a config block has none
+	switch {
+	case b.run.Kafka == nil:
+		resp.Diagnostics.AddError(b.failure, b.run.Offline)
+	case req.Config.Raw.IsNull(): // without a config block, the plan has checked nothing
+		resp.Diagnostics.Append(b.checkCluster(ctx)...)
+	default:
 		resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
 	}
 	if resp.Diagnostics.HasError() {
-		return
-	}
-	if b.run.Kafka == nil {
-		resp.Diagnostics.AddError(b.failure, b.run.Offline)
 		return
 	}
 	p := startProgress(resp.SendProgress)

@@ -40,6 +40,8 @@ const cancelReassignmentFailure = "Cannot cancel reassignments"
 func NewCancelReassignment() action.Action {
 	return &CancelReassignment{base[cancelReassignmentConfig]{
 		typeName: "kafka_cancel_reassignment", failure: cancelReassignmentFailure, do: cancelReassignments,
+		lacks:       func(_ context.Context, kafka *kafkaapi.Client) bool { return !kafka.Abilities().Reassigns },
+		unsupported: unsupported("AlterPartitionReassignments", "Kafka 2.4 or later"),
 	}}
 }
 
@@ -57,10 +59,6 @@ func (*CancelReassignment) Schema(_ context.Context, _ action.SchemaRequest, res
 func (c *CancelReassignment) ModifyPlan(ctx context.Context, req action.ModifyPlanRequest, resp *action.ModifyPlanResponse) {
 	config, ok := c.beginPlan(ctx, req, resp)
 	if !ok {
-		return
-	}
-	if !c.run.Kafka.Abilities().Reassigns {
-		resp.Diagnostics.AddError(cancelReassignmentFailure, unsupported("AlterPartitionReassignments", "Kafka 2.4 or later"))
 		return
 	}
 

@@ -33,7 +33,11 @@ const electLeadersFailure = "Cannot elect preferred leaders"
 
 // NewElectLeaders returns an unconfigured kafka_elect_leaders.
 func NewElectLeaders() action.Action {
-	return &ElectLeaders{base[electLeadersConfig]{typeName: "kafka_elect_leaders", failure: electLeadersFailure, do: electLeaders}}
+	return &ElectLeaders{base[electLeadersConfig]{
+		typeName: "kafka_elect_leaders", failure: electLeadersFailure, do: electLeaders,
+		lacks:       func(_ context.Context, kafka *kafkaapi.Client) bool { return !kafka.Abilities().ElectsLeaders },
+		unsupported: unsupported("ElectLeaders", "Kafka 2.2 or later"),
+	}}
 }
 
 // Schema returns the attributes. There is none for an unclean election: it loses records, and a
@@ -51,10 +55,6 @@ func (*ElectLeaders) Schema(_ context.Context, _ action.SchemaRequest, resp *act
 func (e *ElectLeaders) ModifyPlan(ctx context.Context, req action.ModifyPlanRequest, resp *action.ModifyPlanResponse) {
 	config, ok := e.beginPlan(ctx, req, resp)
 	if !ok {
-		return
-	}
-	if !e.run.Kafka.Abilities().ElectsLeaders {
-		resp.Diagnostics.AddError(electLeadersFailure, unsupported("ElectLeaders", "Kafka 2.2 or later"))
 		return
 	}
 

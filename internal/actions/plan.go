@@ -15,17 +15,29 @@ import (
 // beginPlan returns the configuration and connects. ok is false if the plan can say nothing more about the action.
 // That includes the second plan in an apply, because the action itself makes the same checks.
 func (b *base[Config]) beginPlan(ctx context.Context, req action.ModifyPlanRequest, resp *action.ModifyPlanResponse) (config Config, ok bool) {
-	if !req.Config.Raw.IsFullyKnown() || b.run == nil || b.run.Kafka == nil || !b.run.Command.ExpectsPlan() {
+	if !b.canPlan(req) || !b.run.Command.ExpectsPlan() {
 		return config, false
 	}
 
-	if !req.Config.Raw.IsNull() { // an action without a config block has none
-		resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
-	}
-	if _, err := b.run.Kafka.Cluster(ctx); err != nil {
-		resp.Diagnostics.AddError(b.failure, diagnostics.Explain(err, ""))
-	}
+	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
+	resp.Diagnostics.Append(b.checkCluster(ctx)...)
 	return config, !resp.Diagnostics.HasError()
+}
+
+// canPlan reports whether a plan can check the action. Without a config block it must not, because Terraform 1.15
+// crashes when it looks there for the place of a warning or an error.
+func (b *base[Config]) canPlan(req action.ModifyPlanRequest) bool {
+	return !req.Config.Raw.IsNull() && req.Config.Raw.IsFullyKnown() && b.run != nil && b.run.Kafka != nil
+}
+
+// checkCluster connects, and returns an error if that fails or the cluster lacks the request of the action.
+func (b *base[Config]) checkCluster(ctx context.Context) (diags diag.Diagnostics) {
+	if _, err := b.run.Kafka.Cluster(ctx); err != nil {
+		diags.AddError(b.failure, diagnostics.Explain(err, ""))
+	} else if b.lacks != nil && b.lacks(ctx, b.run.Kafka) {
+		diags.AddError(b.failure, b.unsupported)
+	}
+	return diags
 }
 
 // unsupported returns the detail of an error about a request that the cluster lacks. needs is the Kafka that has it.

@@ -25,10 +25,9 @@ func TestPlanNamesMissingTopics(t *testing.T) {
 	h.ExpectNoWrites()
 }
 
-func TestPlanListsTheReassignmentsToCancel(t *testing.T) {
-	h := newHarness(t, testbed.Shared(t))
-	topic := h.topic(1)
-	// A real reassignment would end at once, and the shared brokers must not be throttled.
+// listReassignment lets the brokers seem to move a topic from broker 1 to broker 2. A real reassignment would end at
+// once, and the shared brokers must not be throttled.
+func (h harness) listReassignment(topic string) {
 	h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
 		if q.Key != kmsg.ListPartitionReassignments.Int16() {
 			return testbed.Forward()
@@ -40,6 +39,12 @@ func TestPlanListsTheReassignmentsToCancel(t *testing.T) {
 			},
 		}}})
 	})
+}
+
+func TestPlanListsTheReassignmentsToCancel(t *testing.T) {
+	h := newHarness(t, testbed.Shared(t))
+	topic := h.topic(1)
+	h.listReassignment(topic)
 
 	for _, config := range []values{nil, {"topics": []string{topic}}} {
 		h.Walk().PlanAction(cancelReassignment, config).OneWarning(t).Expect(t, topic+"-0 stays on [1] instead of [2]")

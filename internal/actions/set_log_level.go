@@ -74,7 +74,7 @@ func (*SetLogLevel) Schema(_ context.Context, _ action.SchemaRequest, resp *acti
 
 // ModifyPlan lets the brokers validate the levels.
 func (s *SetLogLevel) ModifyPlan(ctx context.Context, req action.ModifyPlanRequest, resp *action.ModifyPlanResponse) {
-	if !req.Config.Raw.IsFullyKnown() || s.run == nil || s.run.Kafka == nil || s.run.PlanValidation == runstate.ValidationOff {
+	if !s.canPlan(req) || s.run.PlanValidation == runstate.ValidationOff {
 		return
 	}
 	var config setLogLevelConfig

@@ -40,6 +40,8 @@ const (
 func NewUnregisterBroker() action.Action {
 	return &UnregisterBroker{base[unregisterBrokerConfig]{
 		typeName: "kafka_unregister_broker", failure: unregisterBrokerFailure, do: unregisterBroker,
+		lacks:       func(_ context.Context, kafka *kafkaapi.Client) bool { return !kafka.Abilities().UnregistersBrokers },
+		unsupported: unsupported("UnregisterBroker", "Kafka 3.3 or later with KRaft"),
 	}}
 }
 
@@ -64,14 +66,11 @@ func (u *UnregisterBroker) ModifyPlan(ctx context.Context, req action.ModifyPlan
 		return
 	}
 
-	switch {
-	case config.BrokerID == nil:
+	if config.BrokerID == nil {
 		resp.Diagnostics.AddError(unregisterBrokerFailure, brokerIDMissing)
-	case !u.run.Kafka.Abilities().UnregistersBrokers:
-		resp.Diagnostics.AddError(unregisterBrokerFailure, unsupported("UnregisterBroker", "Kafka 3.3 or later with KRaft"))
-	default:
-		resp.Diagnostics.Append(mayFail(explainNotRetired(ctx, u.run.Kafka, *config.BrokerID))...)
+		return
 	}
+	resp.Diagnostics.Append(mayFail(explainNotRetired(ctx, u.run.Kafka, *config.BrokerID))...)
 }
 
 func unregisterBroker(ctx context.Context, run *runstate.Run, config unregisterBrokerConfig, p *progress) (diags diag.Diagnostics) {

@@ -49,6 +49,11 @@ const (
 func NewWaitForReassignments() action.Action {
 	return &WaitForReassignments{base[waitConfig]{
 		typeName: "kafka_wait_for_reassignments", failure: waitFailure, do: waitForReassignments,
+		lacks: func(ctx context.Context, kafka *kafkaapi.Client) bool {
+			_, err := kafka.AllReassignments(ctx)
+			return errors.Is(err, kafkaapi.ErrUnsupported)
+		},
+		unsupported: unsupported("ListPartitionReassignments", "Kafka 2.4 or later"),
 	}}
 }
 
@@ -84,10 +89,6 @@ func checkTimeout(at path.Path, text string) diag.Diagnostic {
 func (w *WaitForReassignments) ModifyPlan(ctx context.Context, req action.ModifyPlanRequest, resp *action.ModifyPlanResponse) {
 	config, ok := w.beginPlan(ctx, req, resp)
 	if !ok {
-		return
-	}
-	if _, err := w.run.Kafka.AllReassignments(ctx); errors.Is(err, kafkaapi.ErrUnsupported) {
-		resp.Diagnostics.AddError(waitFailure, unsupported("ListPartitionReassignments", "Kafka 2.4 or later"))
 		return
 	}
 

@@ -1,6 +1,8 @@
 # Old records are lost if an elected replica has or had a shorter retention than its leader.
 # terraform apply -invoke=action.kafka_elect_leaders.all
-action "kafka_elect_leaders" "all" {}
+action "kafka_elect_leaders" "all" {
+  config {}
+}
 
 # After an update of the brokers, the first replica of each partition leads it again.
 resource "terraform_data" "brokers" {

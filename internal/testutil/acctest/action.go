@@ -4,6 +4,7 @@ package acctest
 
 import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
+	"github.com/hashicorp/terraform-plugin-go/tftypes"
 )
 
 // Invoke plans and invokes an action, each in a new walk, as terraform apply -invoke does. It returns
@@ -19,7 +20,8 @@ func (tf *Terraform) Invoke(typeName string, config Values) ([]string, Diagnosti
 // PlanAction validates and plans an action.
 func (w *Walk) PlanAction(typeName string, config Values) Diagnostics {
 	w.tf.t.Helper()
-	server, block := w.action(typeName, config)
+	server, schema := w.action(typeName)
+	block := w.dynamic(encode(w.tf.t, schema, config))
 	valid, err := server.ValidateActionConfig(w.tf.context(), &tfprotov6.ValidateActionConfigRequest{ActionType: typeName, Config: block})
 	w.must(err)
 	diags := diagnosticsOf(w.tf.t, valid.Diagnostics)
@@ -38,8 +40,30 @@ func (w *Walk) Invoke(typeName string, config Values) (progress []string, diags 
 	if diags = w.PlanAction(typeName, config); len(diags.Errors()) > 0 {
 		return nil, diags
 	}
-	server, block := w.action(typeName, config)
-	stream, err := server.InvokeAction(w.tf.context(), &tfprotov6.InvokeActionRequest{ActionType: typeName, Config: block})
+	server, schema := w.action(typeName)
+	progress, invoked := w.invoke(server, typeName, encode(w.tf.t, schema, config))
+	return progress, append(diags, invoked...)
+}
+
+// InvokeWithoutBlock plans an action that has no config block, and invokes it in another walk. It leaves out the
+// validation, because Terraform itself reports a missing attribute.
+func (tf *Terraform) InvokeWithoutBlock(typeName string) (planned, invoked Diagnostics) {
+	tf.t.Helper()
+	planning, applying := tf.Walk(), tf.ApplyWalk()
+
+	server, schema := planning.action(typeName)
+	null := tftypes.NewValue(schema, nil)
+	plan, err := server.PlanAction(tf.context(), &tfprotov6.PlanActionRequest{ActionType: typeName, Config: planning.dynamic(null)})
+	planning.must(err)
+
+	server, _ = applying.action(typeName)
+	_, invoked = applying.invoke(server, typeName, null)
+	return diagnosticsOf(tf.t, plan.Diagnostics), invoked
+}
+
+func (w *Walk) invoke(server tfprotov6.ActionServer, typeName string, config tftypes.Value) (progress []string, diags Diagnostics) {
+	w.tf.t.Helper()
+	stream, err := server.InvokeAction(w.tf.context(), &tfprotov6.InvokeActionRequest{ActionType: typeName, Config: w.dynamic(config)})
 	w.must(err)
 	completed := 0
 	for event := range stream.Events {
@@ -57,7 +81,7 @@ func (w *Walk) Invoke(typeName string, config Values) (progress []string, diags 
 	return progress, diags
 }
 
-func (w *Walk) action(typeName string, config Values) (tfprotov6.ActionServer, *tfprotov6.DynamicValue) {
+func (w *Walk) action(typeName string) (tfprotov6.ActionServer, tftypes.Type) {
 	w.tf.t.Helper()
 	schema, ok := w.schema.ActionSchemas[typeName]
 	if !ok {
@@ -67,5 +91,5 @@ func (w *Walk) action(typeName string, config Values) (tfprotov6.ActionServer, *
 	if !ok {
 		w.tf.t.Fatal("The provider's server has no actions")
 	}
-	return server, w.dynamic(encode(w.tf.t, schema.Schema.ValueType(), config))
+	return server, schema.Schema.ValueType()
 }
