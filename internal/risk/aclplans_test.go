@@ -79,6 +79,7 @@ func (p randomPlan) usesOf(t Threat, hidesGroups bool) (uses []Use) {
 				uses = append(uses, Use{Topic: "orders", TransactionalID: "shop-1"})
 			}
 		}
+		uses = append(uses, Use{TransactionalID: "shop-1"})
 	}
 	return uses
 }

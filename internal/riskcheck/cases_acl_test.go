@@ -300,6 +300,14 @@ func transactionCases() cases {
 			c.transactions = append(c.transactions, kafkaapi.Transaction{ID: id, Began: c.now.Add(-age), IsOpen: isOpen})
 		}
 	}
+	const (
+		ofEveryone = "Allow * All TransactionalID *"
+		ofApp      = "Allow app Write TransactionalID *"
+	)
+	busy := given{topic("orders", "", records(1, time.Minute))}
+	running := busy.and(transaction("app-1", 0, true))
+	besideAdmin := acls(ofEveryone, "Allow admin All TransactionalID *", "Allow app Write Topic orders")
+	mayStop := want{note("may stop a running application", `"app-1" had a transaction`)}
 	stops := want{harm("outage:orders", `Transactional ID "app-1" had a transaction`, "got a record")}
 
 	return cases{
@@ -309,14 +317,31 @@ func transactionCases() cases {
 			"an ID without a busy topic is a doubt": {
 				given: given{acls(onID), transaction("app-1", 0, false)}, change: removeACL(onID), want: want{note(`"app-1" had a transaction`)},
 			},
+			"all users lose all IDs, and an administrator keeps them": {given: running.and(besideAdmin), change: removeACL(ofEveryone), want: mayStop},
+			"a producer loses all IDs, and another principal keeps its ID": {
+				given:  running.and(acls(ofApp, "Allow other Write TransactionalID app-1", "Allow app Write Topic orders")),
+				change: removeACL(ofApp), want: mayStop,
+			},
+			"the producer may not write the guessed topic": {
+				given:  running.and(acls(onID, "Allow app Write Topic orders", "Deny app Write Topic orders")),
+				change: removeACL(onID), want: mayStop,
+			},
 		},
 		beside: scenarios{
-			"the last transaction is old": {given: allowed.and(transaction("app-1", 70*time.Minute, false)), change: removeACL(onID), unsent: []request{readWrites}},
-			"another ID is in use":        {given: allowed.and(transaction("other", 0, true)), change: removeACL(onID), unsent: []request{readWrites}},
+			"the last transaction is old":                                   {given: allowed.and(transaction("app-1", 70*time.Minute, false)), change: removeACL(onID), unsent: []request{readWrites}},
+			"another ID is in use":                                          {given: allowed.and(transaction("other", 0, true)), change: removeACL(onID), unsent: []request{readWrites}},
+			"the IDs are hidden, and the principal may write no busy topic": {given: busy.and(acls(onID), hidesUnknown), change: removeACL(onID)},
 		},
 		unread: scenarios{
 			"transactions":             {given: allowed.and(denied(readTransactions)), change: removeACL(onID), want: want{note("with transactions", reasonFor(readTransactions))}},
 			"hidden transactional IDs": {given: allowed.and(hidesUnknown), change: removeACL(onID), want: want{note(`DESCRIBE on TransactionalID "*"`)}},
+			"all users lose all IDs, and an administrator keeps them": {
+				given: busy.and(besideAdmin, hidesUnknown), change: removeACL(ofEveryone), want: want{note("with transactions")},
+			},
+			"the producer may write a topic without ACLs": {
+				given:  busy.and(acls(onID, "Allow admin All TransactionalID *"), hidesUnknown, brokerHas(1, "allow.everyone.if.no.acl.found=true")),
+				change: removeACL(onID), want: want{note("with transactions")},
+			},
 		},
 	}
 }

@@ -308,6 +308,7 @@ func (f *Facts) topicNames(ctx context.Context) topicNames {
 
 // transactionalWriters returns the transactional IDs in use that a threat concerns. Kafka shows the topics of an ID only
 // during a transaction. So that every plan says the same, an ID gets the active topics that its principal may write.
+// That guess can be wrong, so each ID is also judged alone, which gives at most a note.
 func (f *Facts) transactionalWriters(ctx context.Context, t risk.Threat) []risk.Use {
 	active, reason := f.transactions(ctx, t.ACL)
 	if len(active) == 0 && !reason.IsSet() {
@@ -316,13 +317,14 @@ func (f *Facts) transactionalWriters(ctx context.Context, t risk.Threat) []risk.
 
 	authorizer := f.listedACLs(ctx).authorizer
 	topics := f.writers(ctx, authorizer.Allows(t.Principal, "Topic", "Write")...)
+	if len(topics)+len(active) == 0 && f.ACLsWithDefault(ctx).Unprotected == risk.Closed { // the principal has no producer
+		return nil
+	}
+	topics = append(topics, risk.Use{}) // the ID alone
 
 	var uses []risk.Use
 	for _, id := range active {
 		seen := fmt.Sprintf("Transactional ID %q had a transaction in the last hour.", id)
-		if len(topics) == 0 {
-			uses = append(uses, risk.Use{TransactionalID: id, Seen: seen})
-		}
 		for _, use := range topics {
 			use.TransactionalID, use.Seen = id, strings.TrimSpace(seen+" "+use.Seen)
 			uses = append(uses, use)
