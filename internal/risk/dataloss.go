@@ -220,7 +220,8 @@ func (l Loss) recordFindings(records Records) []Finding {
 	case !l.Deletes(records) && l.deletesTopic:
 		return []Finding{Note("Topic without records will be deleted",
 			fmt.Sprintf("All records of topic %q will be deleted, but it has none now. %s "+
-				"Stop its producers before you apply, or the records that they write until then are lost.", l.Topic, l.Causes()))}
+				"Stop its producers and consumers before you apply. New records would be lost, and a client can create the topic again.",
+				l.Topic, l.Causes()))}
 	}
 
 	findings := l.counted(records)

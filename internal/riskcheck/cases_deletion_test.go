@@ -47,7 +47,7 @@ func deletedRecordCases() cases {
 			},
 		},
 		beside: scenarios{
-			"no record":              {given: empty, change: deletion, want: want{note("Topic without records", deletion.Reason).without("protected")}},
+			"no record":              {given: empty, change: deletion, want: want{note("Topic without records", deletion.Reason, "producers and consumers").without("protected")}},
 			"no record, and blocked": {given: empty, change: TopicDeletion{Topic: "orders", IsBlocked: true}},
 			"no record, and Streams": {given: empty.and(groups(streams("shop", "orders"))), change: deletion},
 			"no record in a protected topic": {

@@ -94,7 +94,7 @@ func (r *Resource) deleteTopic(ctx context.Context, f former, id string) diag.Di
 	case err != nil:
 		remedy := ""
 		if errors.Is(err, kafkaapi.ErrDeletionDisabled) {
-			remedy = "The brokers do not delete topics. Set delete.topic.enable=true on them, " +
+			remedy = "The cluster does not delete topics. Set delete.topic.enable=true on its brokers and controllers and restart them, " +
 				"or forget the topic with terraform state rm ADDRESS. For a whole resource block, you can instead use a removed block that has destroy = false."
 		}
 		diags.AddError(fmt.Sprintf("Cannot delete topic %q", f.Name), diagnostics.Explain(err, remedy))

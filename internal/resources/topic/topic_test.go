@@ -500,7 +500,7 @@ func TestClusterThatDoesNotDeleteTopicsIsNamed(t *testing.T) {
 	cluster := testbed.Own(t, testbed.Options{Brokers: 1, ServerProperties: map[string]string{"delete.topic.enable": "false"}})
 	h := acctest.NewHarness(t, cluster)
 	r := h.Create(kafkaTopic, values{"name": "orders", "deletion_protection": false})
-	h.ApplyPlan(h.Plan(r, nil)).One(t).Expect(t, "orders", "delete.topic.enable=true")
+	h.ApplyPlan(h.Plan(r, nil)).One(t).Expect(t, "orders", "delete.topic.enable=true on its brokers and controllers")
 }
 
 // After an upgrade from Kafka 3, Kafka 4.0 rejects each change of a topic that has configs which were removed
