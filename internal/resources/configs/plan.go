@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -163,7 +164,8 @@ func (o *operation) reportHandover(verdict runstate.Handover) {
 		o.diags.AddWarning(fmt.Sprintf("The configs of %s move to another resource", o.Entity), fmt.Sprintf(
 			"This plan destroys one resource that manages them and creates another. "+
 				"%s may have inherited configs for a short time. "+
-				"If you renamed the resource, add a moved block and plan again: then nothing changes on the cluster.", o.Entity))
+				"If you renamed the resource, add a moved block and plan again: then nothing changes on the cluster.",
+			display.Capitalize(o.Entity.String())))
 	}
 }
 

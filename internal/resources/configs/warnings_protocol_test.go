@@ -148,7 +148,7 @@ func TestDestroyNamesASecretUnlessItStays(t *testing.T) {
 
 	w := tf.Walk()
 	w.Plan(tf.Resource(r.Type), config).Diagnostics.None(t)
-	w.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "move to another resource")
+	w.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "move to another resource", "creates another. Topic ")
 
 	tf.Apply(r, config.With("on_destroy", "keep")).None(t)
 	tf.Destroy(r).None(t)
