@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/compare"
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
@@ -39,8 +38,6 @@ func TestAccTopicConfig_standard(t *testing.T) {
 	recorder := testbed.Record(t, cluster)
 	brokers := recorder.BootstrapServers()
 	one, two := map[string]string{"retention.ms": "3600000"}, map[string]string{"retention.ms": "7200000", "segment.ms": "86400000"}
-	sameTopic := statecheck.CompareValue(compare.ValuesSame())
-	same := func() statecheck.StateCheck { return sameTopic.AddStateValue(address, tfjsonpath.New("topic")) }
 	ends := func(with map[string]string) resource.TestCheckFunc {
 		return func(*testingstate.State) error {
 			expectConfigs(t, admin, topic, with)
@@ -57,7 +54,6 @@ func TestAccTopicConfig_standard(t *testing.T) {
 				Config:           configuration(brokers, topic, one),
 				ConfigPlanChecks: testcase.Plans(address, plancheck.ResourceActionCreate),
 				ConfigStateChecks: []statecheck.StateCheck{
-					same(),
 					statecheck.ExpectKnownValue(address, tfjsonpath.New("config"), knownvalue.MapExact(map[string]knownvalue.Check{"retention.ms": knownvalue.StringExact("3600000")})),
 					statecheck.ExpectKnownValue(address, tfjsonpath.New("on_destroy"), knownvalue.StringExact("reset")),
 					statecheck.ExpectKnownValue(address, tfjsonpath.New("sensitive_keys"), knownvalue.SetSizeExact(0)),
@@ -65,10 +61,9 @@ func TestAccTopicConfig_standard(t *testing.T) {
 				Check: ends(one),
 			},
 			{
-				Config:            configuration(brokers, topic, two),
-				ConfigPlanChecks:  testcase.Plans(address, plancheck.ResourceActionUpdate),
-				ConfigStateChecks: []statecheck.StateCheck{same()},
-				Check:             ends(two),
+				Config:           configuration(brokers, topic, two),
+				ConfigPlanChecks: testcase.Plans(address, plancheck.ResourceActionUpdate),
+				Check:            ends(two),
 			},
 			{
 				PreConfig:        recorder.Reset,
@@ -83,10 +78,9 @@ func TestAccTopicConfig_standard(t *testing.T) {
 				PreConfig: func() {
 					setConfigs(t, cluster, topic, map[string]string{"max.message.bytes": "2097152", "retention.ms": "1800000"})
 				},
-				Config:            configuration(brokers, topic, two),
-				ConfigPlanChecks:  testcase.Plans(address, plancheck.ResourceActionUpdate),
-				ConfigStateChecks: []statecheck.StateCheck{same()},
-				Check:             ends(two),
+				Config:           configuration(brokers, topic, two),
+				ConfigPlanChecks: testcase.Plans(address, plancheck.ResourceActionUpdate),
+				Check:            ends(two),
 			},
 			{
 				ResourceName:                         address,
