@@ -1,4 +1,4 @@
-# New members of the share group "invoices" start with the oldest records.
+# If the share group "invoices" is new, it starts with the oldest records.
 resource "kafka_group_config" "invoices" {
   group = "invoices"
   config = {
