@@ -95,5 +95,5 @@ release:
       name_template: "{{ .ProjectName }}_{{ .Version }}_manifest.json"
 
 changelog:
-  # CHANGELOG.md is written by hand.
+  # CHANGELOG.md is not generated.
   disable: true
