@@ -183,7 +183,7 @@ func (r *Resource) createTopic(
 		err = r.create(ctx, t)
 	}
 	if err != nil {
-		problem := r.rejection(ctx, t, fmt.Sprintf("Cannot create topic %q", t.Name), err, false)
+		problem := r.rejection(ctx, t, former{}, fmt.Sprintf("Cannot create topic %q", t.Name), err, false)
 		return assignment.Result{}, t.Configs, diag.Diagnostics{problem}
 	}
 

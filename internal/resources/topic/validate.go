@@ -54,14 +54,11 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	if errors.Is(err, kafkaapi.ErrTopicExists) && r.run.Command.ExpectsApply() {
 		// The create fails next. With create_before_destroy, Terraform restores the former topic in state only after
 		// a failed create. After an error here, it would stay deposed.
-		diags.AddWarning(fmt.Sprintf("Topic %q already exists", t.Name), r.existsText(t.Name, ""))
+		diags.AddWarning(fmt.Sprintf("Topic %q already exists", t.Name), r.existsText(t.Name, former{}))
 		return diags
 	}
-	if errors.Is(err, kafkaapi.ErrTopicExists) {
-		return append(diags, r.existsError(t.Name, replaced.Name))
-	}
 	if err != nil {
-		return append(diags, r.rejection(ctx, t, rejectionSummary(t.Name, err), err, r.run.PlanValidation == runstate.ValidationWarn))
+		return append(diags, r.rejection(ctx, t, replaced, rejectionSummary(t.Name, err), err, r.run.PlanValidation == runstate.ValidationWarn))
 	}
 
 	if notValidated != nil {
@@ -202,7 +199,7 @@ func (t declaredTopic) checkCounts(partitions, replicationFactor int32) (diags d
 
 // rejection returns why a topic cannot be created, on the attribute that causes it. With asWarning, invalid configs
 // are only a warning.
-func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary string, err error, asWarning bool) diag.Diagnostic {
+func (r *Resource) rejection(ctx context.Context, t declaredTopic, replaced former, summary string, err error, asWarning bool) diag.Diagnostic {
 	detail := diagnostics.Explain(err, r.remedy(ctx, err))
 	if _, isAway := errors.AsType[*kafkaapi.BrokersAwayError](err); isAway {
 		detail = display.Capitalize(detail) // other errors may begin with the name of a config or an attribute
@@ -211,7 +208,7 @@ func (r *Resource) rejection(ctx context.Context, t declaredTopic, summary strin
 	at, aboutReplicas := t.Replicas.PathOf(err)
 	switch {
 	case errors.Is(err, kafkaapi.ErrTopicExists):
-		return r.existsError(t.Name, "")
+		return diag.NewAttributeErrorDiagnostic(path.Root("name"), fmt.Sprintf("Topic %q already exists", t.Name), r.existsText(t.Name, replaced))
 	case errors.Is(err, kafkaapi.ErrBeingDeleted):
 		return diag.NewAttributeErrorDiagnostic(path.Root("name"), summary, diagnostics.Explain(err, "They finish when all brokers with its replicas are up. Start those that are down, and run it again."))
 	case errors.Is(err, kafkaapi.ErrInvalidConfig):
@@ -250,13 +247,7 @@ const brokerMayBeDown = "The cluster does not list brokers that are down. If one
 
 const addMovedBlock = "add a moved block: then nothing changes on the cluster."
 
-// existsError returns the error for a name that a topic has already. inState is the topic that the resource manages
-// so far, or "".
-func (r *Resource) existsError(name, inState string) diag.Diagnostic {
-	return diag.NewAttributeErrorDiagnostic(path.Root("name"), fmt.Sprintf("Topic %q already exists", name), r.existsText(name, inState))
-}
-
-func (r *Resource) existsText(name, inState string) string {
+func (r *Resource) existsText(name string, replaced former) string {
 	if r.run.Managed(claimOf(name)).WillBeDestroyed {
 		return "Another resource of this configuration managed it until now. If you renamed the resource, " + addMovedBlock
 	}
@@ -270,9 +261,9 @@ func (r *Resource) existsText(name, inState string) string {
 	text := fmt.Sprintf("To manage it, add this block with the name of the resource, and plan again:\n\n"+
 		"import {\n  to = kafka_topic.NAME\n  id = %q\n}\n\nIf another resource of this configuration managed it until now, %s %s",
 		name, addMovedBlock, ifDeclaredTwice)
-	if inState != "" && inState != name {
+	if replaced.Name != "" && replaced.Name != name {
 		text += fmt.Sprintf("\n\nThe state has topic %q for this resource, so Terraform ignores an import. "+
-			"First run terraform state rm ADDRESS for only this instance, which keeps that topic in Kafka.", inState)
+			"First run terraform state rm ADDRESS for only this instance, which keeps that topic in Kafka.", replaced.Name)
 	}
 	if r.run.Command.IsApplying() {
 		text += "\n\nIf this apply replaces the topic with create_before_destroy, remove that from its resource and from those that refer to it, " +
