@@ -38,7 +38,7 @@ func (o *operator) planAndApply(interruptAfter time.Duration) acctest.Diagnostic
 	return o.applyPlan(plan, r, interruptAfter)
 }
 
-// addReplica gives a partition one more replica, as the resource of its topic does.
+// addReplica gives a partition one more replica in the same way as the resource of its topic.
 func (c *cluster) addReplica(p *partition, id int32) {
 	c.change(func() { c.beginThrottledMove(p, append(slices.Clone(p.replicas), id), configuredRate) })
 }
