@@ -267,8 +267,8 @@ func (r *Resource) existsText(name string, replaced former) string {
 	}
 	if r.run.Command.IsApplying() {
 		text += "\n\nIf this apply replaces the topic with create_before_destroy, remove that from its resource and from those that refer to it, " +
-			"because Kafka cannot have two topics with the same name. Then run terraform state rm ADDRESS, import the topic, and replace it again. " +
-			"Otherwise a client may have created the topic by using it. Import it. If the next plan replaces it, first stop its producers and consumers."
+			"because Kafka cannot have two topics with the same name. Then run terraform state rm ADDRESS for only this instance, import the topic, and replace it again." +
+			"\n\nOtherwise a client may have created the topic by using it. Import it. If the next plan replaces it, first stop its producers and consumers."
 	}
 	return text
 }
