@@ -317,8 +317,8 @@ func (f *Facts) transactionalWriters(ctx context.Context, t risk.Threat) []risk.
 
 	authorizer := f.listedACLs(ctx).authorizer
 	topics := f.writers(ctx, authorizer.Allows(t.Principal, "Topic", "Write")...)
-	if len(topics)+len(active) == 0 && f.ACLsWithDefault(ctx).Unprotected == risk.Closed { // the principal has no producer
-		return nil
+	if len(active) == 0 && len(topics) == 0 && f.ACLsWithDefault(ctx).Unprotected == risk.Closed {
+		return nil // the IDs are hidden, but the principal may write no active topic
 	}
 	topics = append(topics, risk.Use{}) // the ID alone
 
