@@ -94,8 +94,8 @@ type Job struct {
 	// OnlyKnownRates keeps the executor from taking other rates than the noted and the configured one for those of an
 	// interrupted apply. It is for topics that another tool has throttled.
 	OnlyKnownRates bool
-	// OnlyWaits is for the reassignments of other tools: the job changes nothing, and ends when they have ended or have
-	// another target.
+	// OnlyWaits is for the reassignments of other tools or resources: the job changes nothing, and ends when they have
+	// ended or have another target.
 	OnlyWaits bool
 	// OnlyCounts is for reassignments of an earlier apply that cannot end, because a broker is down. The job changes
 	// nothing and returns at once. They then count for Settings.MaxMovesPerBroker whenever they copy data.

@@ -240,3 +240,21 @@ func TestDemotionWaitsAlthoughALimitIsReached(t *testing.T) {
 		}
 	})
 }
+
+// Broker 0 has restarted, so broker 1 leads. The resource of the topic elects the first replica when its move has ended.
+func TestDemotionWaitsForAMoveWhoseFirstReplicaIsDemoted(t *testing.T) {
+	besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
+		o.change(func() { o.setDown(o.brokers[0], true) })
+		o.change(func() { o.setDown(o.brokers[0], false) })
+		o.pauseBetweenApplies(time.Minute)
+		if o.addReplica(orders, 2); orders.leader != 1 {
+			t.Fatalf("After the restart: %s", orders)
+		}
+
+		o.goal.demoted = []int32{0}
+		if o.planAndApply(0).NoErrors(t); orders.replicas[0] == 0 {
+			t.Errorf("The apply ends with %s", orders)
+		}
+		o.expectGoalWith(orders, 3)
+	})
+}

@@ -41,7 +41,7 @@ type applying struct {
 
 	// earlier has the rates and the reassignments that this or an earlier apply has left.
 	earlier
-	// hasSeenOthers: another tool has been moving a partition, so unknown rates may be its own.
+	// hasSeenOthers: another tool or resource has been moving a partition, so unknown rates may be its own.
 	hasSeenOthers bool
 	// doubts are those of the last reading, so that the apply waits only once for a list that stays in doubt.
 	doubts doubts
@@ -153,7 +153,7 @@ func (a *applying) nextPart(w *work) *work {
 		a.diags.Append(impossible(err))
 		return nil
 	}
-	// The first round waits for other tools in any case, because the plan may have announced that.
+	// The first round waits for others in any case, because the plan may have announced that.
 	part.skipsOthers = reason != "" && a.copied > 0
 	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 {
 		return nil
@@ -196,7 +196,7 @@ func (a *applying) effect() string {
 		display.TopicList(slices.Sorted(maps.Keys(a.moved))), display.Bytes(a.copied))
 }
 
-// move makes the moves of a round, and then waits for those of other tools.
+// move makes the moves of a round, and then waits for those of other tools and resources.
 func (a *applying) move(ctx context.Context, w *work) {
 	if a.await(ctx, w.countJobs()); a.diags.HasError() {
 		return

@@ -14,7 +14,7 @@
 //	progress.go    drops the copies that later applies could undo
 //	disks.go       the texts about disks
 //	purposes.go    the reason for each copy
-//	running.go     the reassignments in progress: its own, those of other tools, and those to cancel
+//	running.go     the reassignments in progress: its own, those of others, and those to cancel
 //	traffic.go     the write rates, by which an apply chooses among the moves
 //	bound.go       the most that an apply may do after its plan
 //	holds.go       the partitions that cannot move now

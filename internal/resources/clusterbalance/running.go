@@ -14,7 +14,7 @@ import (
 )
 
 // earlier has the two signs by which the balance tells its own reassignments from those of other tools: private state
-// notes them, or they have the configured rate. Kafka does not record who has started one.
+// notes them, or they have the configured rate and keep the number of replicas. Kafka does not record who has started one.
 type earlier struct {
 	// rates and moving are the notes of an earlier apply, as in private.
 	rates  throttle.Rates
@@ -91,8 +91,13 @@ func (w *work) follows(p *partition) bool {
 		return false
 	}
 
-	empties := placement.HasAny(placement.Added(p.target, p.former), w.goal.toEmpty) || p.isOfTopic && p.isOn(w.goal.toEmpty)
-	return empties && !w.skipsOthers || p.isOfTopic && w.isDemoted(p.Leader)
+	// The resource elects the first replica at the end of its move. No limit holds back a demotion, which copies nothing.
+	if p.isOfTopic && (w.isDemoted(p.Leader) || w.isDemoted(p.target[0])) {
+		return true
+	}
+
+	empties := placement.HasAny(placement.Added(p.target, p.former), w.goal.toEmpty)
+	return !w.skipsOthers && (empties || p.isOfTopic && p.isOn(w.goal.toEmpty))
 }
 
 // followsTopic reports whether an apply waits for a reassignment of a topic's resource.
