@@ -337,7 +337,7 @@ func (l *loop) end(ctx, round context.Context, ended map[*activeJob]error) bool 
 		if err == nil && j.CancelNow || err != nil && j.OnInterruption == Cancel && !isGone(err) {
 			cancelled = append(cancelled, slices.DeleteFunc(j.in(inFlight), func(t *task) bool { return t.IsForeign })...)
 		}
-		if !isGone(err) {
+		if !isGone(err) && (!j.OnlyWaits || j.OnlyCounts) { // a mere wait must not keep the throttle that its owner removes
 			left = append(left, j.tasks...)
 		}
 	}

@@ -396,3 +396,30 @@ func TestRatesStayFromOneTopicToTheNext(t *testing.T) {
 		idle(t, e)
 	})
 }
+
+// A balance waits for the reassignment of a topic's resource, which cancels it after an interrupt.
+func TestWaitingJobKeepsNoThrottleOfACancelledReassignment(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := &scripted{}
+		kafka.at = func(string, int) kafkaapi.TopicState {
+			return []kafkaapi.TopicState{rest(1, 2), flight(), rest(1, 2)}[len(kafka.submitted)]
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+
+		e := New(kafka, throttled(1))
+		moving := e.Start(ctx, Job{Topic: "orders", Moves: swap(), OnInterruption: Cancel})[0]
+		time.Sleep(10 * time.Second)
+
+		awaited := swap()
+		awaited[0].InFlight = true
+		if _, err := e.Run(ctx, Job{Topic: "orders", Moves: awaited, OnlyWaits: true}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("The wait ends with %v", err)
+		}
+		if o, _ := moving.Wait(); len(o.Restored) != 1 || o.Throttle != nil {
+			t.Errorf("The move ends with %+v", o)
+		}
+		isClean(t, kafka)
+		idle(t, e)
+	})
+}
