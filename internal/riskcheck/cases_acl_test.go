@@ -338,6 +338,9 @@ func transactionCases() cases {
 			"all users lose all IDs, and an administrator keeps them": {
 				given: busy.and(besideAdmin, hidesUnknown), change: removeACL(ofEveryone), want: want{note("with transactions")},
 			},
+			"a Deny covers more than the IDs of the producer": {
+				given: allowed.and(hidesUnknown), change: addACL("Deny app Write TransactionalID *"), want: want{note("with transactions")},
+			},
 			"the producer may write a topic without ACLs": {
 				given:  busy.and(acls(onID, "Allow admin All TransactionalID *"), hidesUnknown, brokerHas(1, "allow.everyone.if.no.acl.found=true")),
 				change: removeACL(onID), want: want{note("with transactions")},

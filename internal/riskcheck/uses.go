@@ -336,10 +336,16 @@ func (f *Facts) transactionalWriters(ctx context.Context, t risk.Threat) []risk.
 	}
 
 	// The records of a topic do not show whether they came with one of these IDs, so this is only a doubt.
+	notChecked := "The provider did not check which transactional IDs are in use: " + reason.Text
 	for _, use := range topics {
 		use.TransactionalID, use.NotRead, use.IsDoubtful = t.ResourceName, reason, true
-		use.Seen = strings.TrimSpace(use.Seen + " The provider did not check which transactional IDs are in use: " + reason.Text)
+		use.Seen = strings.TrimSpace(use.Seen + " " + notChecked)
 		uses = append(uses, use)
+	}
+	for _, acl := range authorizer.Allows(t.Principal, "TransactionalID", "Write") {
+		if t.Covers(acl.ResourceName) { // a Deny can be wider than the Allow of a producer
+			uses = append(uses, risk.Use{TransactionalID: acl.ResourceName, NotRead: reason, IsDoubtful: true, Seen: notChecked})
+		}
 	}
 	return uses
 }
