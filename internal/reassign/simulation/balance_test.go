@@ -179,6 +179,12 @@ func (o *operator) plan() (*acctest.Plan, *review) {
 	return plan, r
 }
 
+// planAndApply applies a new plan at once.
+func (o *operator) planAndApply(interruptAfter time.Duration) acctest.Diagnostics {
+	plan, r := o.plan()
+	return o.applyPlan(plan, r, interruptAfter)
+}
+
 // applyPlan applies a saved plan, and returns its errors and warnings.
 func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.Duration) acctest.Diagnostics {
 	a := &apply{settings: o.settings, onInterruption: o.onInterruption, interruptAfter: interruptAfter, review: r}

@@ -28,8 +28,7 @@ func TestMoveThatCannotEndKeepsItsSlotWhileItCopies(t *testing.T) {
 				o.settings = reassign.Settings{ThrottleBytesPerSecond: 50 * mib, MaxMovesPerBroker: 1, StallTimeout: time.Minute}
 				o.goal.toEmpty, o.onInterruption = []int32{0, 1}, reassign.Continue
 				stranded := c.addPartition("first", 0, []int32{0, 1}, tt.size)
-				plan, r := o.plan()
-				o.applyPlan(plan, r, 5*time.Second)
+				o.planAndApply(5 * time.Second)
 
 				var next *partition
 				c.change(func() {
@@ -41,8 +40,7 @@ func TestMoveThatCannotEndKeepsItsSlotWhileItCopies(t *testing.T) {
 				})
 				c.pauseBetweenApplies(time.Minute)
 
-				plan, r = o.plan()
-				said := o.applyPlan(plan, r, 0)
+				said := o.planAndApply(0)
 				if len(said.Errors()) > 0 || stranded.move == nil || !slices.Equal(next.replicas, []int32{2}) {
 					t.Errorf("%s and %s after %s", stranded, next, said)
 				}

@@ -33,11 +33,6 @@ func besideOrders(t *testing.T, test func(*testing.T, *operator, *partition)) {
 	})
 }
 
-func (o *operator) planAndApply(interruptAfter time.Duration) acctest.Diagnostics {
-	plan, r := o.plan()
-	return o.applyPlan(plan, r, interruptAfter)
-}
-
 // addReplica gives a partition one more replica in the same way as the resource of its topic.
 func (c *cluster) addReplica(p *partition, id int32) {
 	c.change(func() { c.beginThrottledMove(p, append(slices.Clone(p.replicas), id), configuredRate) })
@@ -118,12 +113,21 @@ func TestMoveOfATopicTakesNoSlotOfTheBalance(t *testing.T) {
 	})
 }
 
-// delayingGoals are the goals that must wait for the move of orders from brokers 0 and 1 to brokers 0, 1 and 2.
-func delayingGoals() map[string]goal {
-	return map[string]goal{
+// withDelayedGoals runs a test for each goal that must wait for the move of orders from brokers 0 and 1 to brokers 0, 1 and 2.
+func withDelayedGoals(t *testing.T, test func(*testing.T, *operator, *partition)) {
+	t.Helper()
+	for name, g := range map[string]goal{
 		"the leader is demoted":       {tolerance: 1, demoted: []int32{0}},
 		"a former replica is emptied": {tolerance: 1, toEmpty: []int32{1}},
 		"the new replica is emptied":  {tolerance: 1, toEmpty: []int32{2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
+				o.addReplica(orders, 2)
+				o.goal = g
+				test(t, o, orders)
+			})
+		})
 	}
 }
 
@@ -137,49 +141,30 @@ func (o *operator) expectGoalWith(p *partition, replicas int) {
 }
 
 func TestBalanceWorksAfterAMoveThatDelaysItsGoal(t *testing.T) {
-	for name, g := range delayingGoals() {
-		t.Run(name, func(t *testing.T) {
-			besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
-				o.addReplica(orders, 2)
-
-				o.goal = g
-				plan, r := o.plan()
-				plan.Diagnostics.Expect(t, "1 partition of a broker to empty or demote", "Apply waits for them")
-				o.applyPlan(plan, r, 0).NoErrors(t)
-				o.expectGoalWith(orders, 3)
-			})
-		})
-	}
+	withDelayedGoals(t, func(t *testing.T, o *operator, orders *partition) {
+		plan, r := o.plan()
+		plan.Diagnostics.Expect(t, "1 partition of a broker to empty or demote", "Apply waits for them")
+		o.applyPlan(plan, r, 0).NoErrors(t)
+		o.expectGoalWith(orders, 3)
+	})
 }
 
 func TestAwaitedMoveOfATopicMayBeCancelled(t *testing.T) {
-	for name, g := range delayingGoals() {
-		t.Run(name, func(t *testing.T) {
-			besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
-				o.addReplica(orders, 2)
-				o.change(func() { o.at(o.now.Add(time.Minute), func() { o.endMove(orders, orders.adding) }) })
+	withDelayedGoals(t, func(t *testing.T, o *operator, orders *partition) {
+		o.change(func() { o.at(o.now.Add(time.Minute), func() { o.endMove(orders, orders.adding) }) })
 
-				o.goal = g
-				o.planAndApply(0).NoErrors(t)
-				o.expectGoalWith(orders, 2)
-			})
-		})
-	}
+		o.planAndApply(0).NoErrors(t)
+		o.expectGoalWith(orders, 2)
+	})
 }
 
 func TestInterruptedBalanceCancelsNoMoveOfATopic(t *testing.T) {
-	for name, g := range delayingGoals() {
-		t.Run(name, func(t *testing.T) {
-			besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
-				o.addReplica(orders, 2)
-
-				o.goal, o.onInterruption = g, reassign.Cancel
-				if o.planAndApply(time.Minute).One(t).Expect(t, "interrupted"); orders.move == nil || o.apply.writes > 0 {
-					t.Errorf("%s after %d writes", orders, o.apply.writes)
-				}
-			})
-		})
-	}
+	withDelayedGoals(t, func(t *testing.T, o *operator, orders *partition) {
+		o.onInterruption = reassign.Cancel
+		if o.planAndApply(time.Minute).One(t).Expect(t, "interrupted"); orders.move == nil || o.apply.writes > 0 {
+			t.Errorf("%s after %d writes", orders, o.apply.writes)
+		}
+	})
 }
 
 // A move with another rate is that of another tool, for which a demotion does not wait.
