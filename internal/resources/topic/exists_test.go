@@ -6,23 +6,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 func TestTopicThatAppearsAfterThePlanMayBeThatOfAClient(t *testing.T) {
-	brokers := loadedCluster(t, nil).ListenAddrs()
-	tf := acctest.New(t, values{"bootstrap_servers": brokers, "plan_validation": "off"})
+	cluster := loadedCluster(t, nil)
+	tf := acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs(), "plan_validation": "off"})
 	plan := tf.Plan(tf.Resource(kafkaTopic), values{"name": "orders", "partitions": 3, "replication_factor": 1})
 
-	client, err := kgo.NewClient(kgo.SeedBrokers(brokers...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	if _, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, nil, "orders"); err != nil {
+	if err := cluster.CreateTopic("orders", 1, nil); err != nil {
 		t.Fatal(err)
 	}
 
