@@ -67,5 +67,5 @@ func TestAccInvokeWithoutABlock(t *testing.T) {
 	topic := h.topic(1)
 	h.Requests.Imitate(testbed.OnlyTopics(topic))
 	h.listReassignment(topic)
-	invoke(h.Requests.BootstrapServers(), cancelReassignment).Says("Cancelling the reassignments of 1 topic").SaysNot("CRASH")
+	invoke(h.Requests.BootstrapServers(), cancelReassignment).Exits(cli.Failed).Says("Cancelling the reassignments of 1 topic").SaysNot("CRASH")
 }
