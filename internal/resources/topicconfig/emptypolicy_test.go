@@ -3,7 +3,6 @@
 package topicconfig_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -12,11 +11,6 @@ import (
 func TestEachChangeToAnEmptyCleanupPolicyHasAWarning(t *testing.T) {
 	const summary, key = "Cleanup policy is empty", "cleanup.policy"
 	empty, blank, compact, ofBrokers := configs{key: ""}, configs{key: " "}, configs{key: "compact"}, configs{"log.cleanup.policy": ""}
-	aboutThePolicy := func(t *testing.T, plan *acctest.Plan) acctest.Diagnostics {
-		t.Helper()
-		plan.Diagnostics.NoErrors(t)
-		return slices.DeleteFunc(plan.Diagnostics, func(d acctest.Diagnostic) bool { return d.Summary != summary })
-	}
 
 	for name, tt := range map[string]struct {
 		resource string
@@ -53,13 +47,13 @@ func TestEachChangeToAnEmptyCleanupPolicyHasAWarning(t *testing.T) {
 				tf.Walk().Import(r, orders).None(t)
 			}
 
-			got := aboutThePolicy(t, tf.Plan(r, tt.config))
+			got := withSummary(t, tf.Plan(r, tt.config), summary)
 			if tt.names == "" {
 				got.None(t)
 				return
 			}
 			expectFolded(t, got, summary, tt.names, "does not mean the default", "read the next plan")
-			aboutThePolicy(t, tf.ApplyWalk().Plan(r, tt.config)).None(t)
+			withSummary(t, tf.ApplyWalk().Plan(r, tt.config), summary).None(t)
 		})
 	}
 }

@@ -11,10 +11,16 @@ import (
 
 const wrongUnit = "Retention may have the wrong unit"
 
-func aboutTheUnit(t *testing.T, plan *acctest.Plan) acctest.Diagnostics {
+// withSummary returns the warnings that have a summary. The plan must have no error.
+func withSummary(t *testing.T, plan *acctest.Plan, summary string) acctest.Diagnostics {
 	t.Helper()
 	plan.Diagnostics.NoErrors(t)
-	return slices.DeleteFunc(plan.Diagnostics, func(d acctest.Diagnostic) bool { return d.Summary != wrongUnit })
+	return slices.DeleteFunc(plan.Diagnostics, func(d acctest.Diagnostic) bool { return d.Summary != summary })
+}
+
+func aboutTheUnit(t *testing.T, plan *acctest.Plan) acctest.Diagnostics {
+	t.Helper()
+	return withSummary(t, plan, wrongUnit)
 }
 
 func TestWhichRetentionsLookLikeAnotherUnit(t *testing.T) {
