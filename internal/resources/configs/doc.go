@@ -8,7 +8,7 @@
 //	plan.go           the planned change, and its validation by brokers
 //	warnings.go       names the values that a change resets or overwrites
 //	unmanaged.go      names the configs that an update or a replacement leaves in effect
-//	slips.go          warns about a retention that may have the wrong unit, and an empty cleanup policy
+//	slips.go          warns about a retention that is 0 or may have the wrong unit, and an empty cleanup policy
 //	standin.go        validates a topic under another name, for a principal that may not write
 //	described.go      checks a change that brokers did not validate against their descriptions
 //	apply.go          writes the change

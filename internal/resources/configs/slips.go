@@ -4,6 +4,7 @@ package configs
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 // WarnSlips warns if config changes the retention or the cleanup policy to a value that Kafka accepts, and that is
 // seldom meant. present has the values that the entity is known to have.
 func (p *Part) WarnSlips(r Request, present map[string]string) diag.Diagnostics {
-	return append(p.warnRetentionUnit(r, present), p.warnEmptyPolicy(r, present)...)
+	return slices.Concat(p.warnRetentionUnit(r, present), p.warnZeroRetention(r, present), p.warnEmptyPolicy(r, present))
 }
 
 // warnRetentionUnit warns of a number that looks like days, hours or seconds. The warning leaves out the value, because
@@ -33,6 +34,22 @@ func (p *Part) warnRetentionUnit(r Request, present map[string]string) diag.Diag
 	return p.Run.WarnInPlan("Retention may have the wrong unit", fmt.Sprintf("The planned %s of %s is less than an hour, because its unit is "+
 		"milliseconds. Kafka can delete records soon after they are written. If you meant days, hours or seconds, convert the value to milliseconds.",
 		key, plannedObject(r.Entity)))
+}
+
+// warnZeroRetention warns of 0, which means no limit in other tools. One warning names both configs, because Terraform
+// shows only the first of those with the same summary.
+func (p *Part) warnZeroRetention(r Request, present map[string]string) diag.Diagnostics {
+	isZero := func(text string) bool { n, ok := configset.Integer(text); return ok && n == 0 }
+	planned := r.Config.desired().Config
+
+	keys := []string{keyAt(r.Entity, "retention.bytes"), keyAt(r.Entity, "retention.ms")}
+	keys = slices.DeleteFunc(keys, func(key string) bool { return !isZero(planned[key]) || isZero(present[key]) })
+	if len(keys) == 0 {
+		return nil
+	}
+
+	return p.Run.WarnInPlan("Retention keeps no records", fmt.Sprintf("With the planned %s of %s, the cleanup policy delete removes "+
+		"records soon after they are written. If you meant no limit, write -1.", strings.Join(keys, " and "), plannedObject(r.Entity)))
 }
 
 // warnEmptyPolicy warns of an empty cleanup policy, which modules produce from an empty default or an empty cell of a table.
