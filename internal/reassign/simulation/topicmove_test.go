@@ -38,6 +38,14 @@ func (c *cluster) addReplica(p *partition, id int32) {
 	c.change(func() { c.beginThrottledMove(p, append(slices.Clone(p.replicas), id), configuredRate) })
 }
 
+// leaveOwnMove begins a move as a killed apply of the balance leaves it.
+func (c *cluster) leaveOwnMove(p *partition, to []int32) {
+	c.change(func() {
+		c.beginThrottledMove(p, to, configuredRate)
+		p.move.foreign, p.move.rate = false, 0
+	})
+}
+
 func (o *operator) expectEmptyPlan() {
 	o.t.Helper()
 	if plan, _ := o.plan(); plan.Action != acctest.NoOp {
@@ -47,10 +55,7 @@ func (o *operator) expectEmptyPlan() {
 
 func TestBalanceResumesAMoveWithItsRateThatKeepsTheCount(t *testing.T) {
 	besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
-		o.change(func() {
-			o.beginThrottledMove(orders, []int32{0, 2}, configuredRate)
-			orders.move.foreign, orders.move.rate = false, 0 // a killed apply has left it
-		})
+		o.leaveOwnMove(orders, []int32{0, 2})
 
 		plan, r := o.plan()
 		if shown := plan.Diagnostics.String(); !strings.Contains(shown, "waits for 1 reassignment") || strings.Contains(shown, "Another tool") {
@@ -242,4 +247,47 @@ func TestDemotionWaitsForAMoveWhoseFirstReplicaIsDemoted(t *testing.T) {
 		}
 		o.expectGoalWith(orders, 3)
 	})
+}
+
+func TestPlanSaysThatLeadersRemainOnlyIfTheyDo(t *testing.T) {
+	ofTopic := func(o *operator, orders *partition) { o.addReplica(orders, 2) }
+	ofBalance := func(o *operator, orders *partition) { o.leaveOwnMove(orders, []int32{0, 2}) }
+	ofAnotherTool := func(to ...int32) func(*operator, *partition) {
+		return func(o *operator, orders *partition) {
+			o.change(func() { o.beginThrottledMove(orders, to, configuredRate/2) })
+		}
+	}
+
+	for name, tt := range map[string]struct {
+		begin  func(*operator, *partition)
+		goal   goal
+		remain bool
+	}{
+		"a topic's move":                   {ofTopic, goal{}, false},
+		"a topic's move with a cordon":     {ofTopic, goal{cordoned: []int32{1}}, true},
+		"a topic's move, and a limit":      {ofTopic, goal{toEmpty: []int32{1}, maxBytes: 1}, false},
+		"its own move":                     {ofBalance, goal{}, false},
+		"its own move with a cordon":       {ofBalance, goal{cordoned: []int32{0}}, true},
+		"another tool's move":              {ofAnotherTool(0, 1, 2), goal{}, true},
+		"another tool's move that empties": {ofAnotherTool(0, 2), goal{toEmpty: []int32{1}}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
+				tt.begin(o, orders)
+				o.goal = tt.goal
+				o.goal.tolerance, o.goal.demoted = 1, []int32{0}
+
+				plan, r := o.plan()
+				applied := o.applyPlan(plan, r, 0)
+				if applied.NoErrors(t); (orders.leader == 0) != tt.remain {
+					t.Errorf("The apply ends with %s", orders)
+				}
+				for _, said := range []acctest.Diagnostics{plan.Diagnostics, applied} {
+					if text := said.String(); strings.Contains(text, "Leaders remain") != tt.remain || strings.Contains(text, "still lead") {
+						t.Errorf("With %s, the provider has said: %s", orders, said)
+					}
+				}
+			})
+		})
+	}
 }

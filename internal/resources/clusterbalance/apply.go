@@ -303,8 +303,9 @@ func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartition
 // Terraform accepts no other result than the planned one.
 func (a *applying) warnOfRest(w *work) {
 	if len(w.moves)+len(w.cancellations) == 0 {
-		if len(w.shortfalls) > 0 {
-			a.diags.AddWarning(shortfallSummary, strings.Join(w.shortfalls, "\n\n"))
+		// No wait follows for a move that has begun during the last round.
+		if shortfalls := slices.Concat(w.shortfalls, w.demotedLeaders(w.demotesAfterWait)); len(shortfalls) > 0 {
+			a.diags.AddWarning(shortfallSummary, strings.Join(shortfalls, "\n\n"))
 		}
 		return
 	}

@@ -204,7 +204,8 @@ func (w *work) successor(p *partition) int32 {
 		return -1
 	}
 	for _, id := range w.next(p) {
-		if w.mayLead(p, id) {
+		isAwaited := w.awaits(p) && !slices.Contains(p.former, id) // it is in sync after the wait
+		if w.mayLead(p, id) || isAwaited && !w.isDemoted(id) {
 			return id
 		}
 	}

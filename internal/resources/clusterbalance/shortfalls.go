@@ -111,11 +111,21 @@ func (w *work) holdText(reason hold, partitions []*partition) string {
 	return fmt.Sprintf("%s: %s. %s", text, strings.Join(causes, ", and "), remedy)
 }
 
-// notDemoted names the demoted brokers that still lead a partition with another healthy replica.
+// notDemoted names the demoted brokers that still lead after the apply.
 func (w *work) notDemoted() []string {
+	return w.demotedLeaders(func(p *partition) bool { return !w.demotesAfterWait(p) })
+}
+
+// demotesAfterWait reports whether an apply waits for the reassignment of a partition, and can then change its leader.
+func (w *work) demotesAfterWait(p *partition) bool {
+	return w.awaits(p) && w.elects && !w.isCordoned(p.target)
+}
+
+// demotedLeaders names the demoted brokers that lead a selected partition with another healthy replica.
+func (w *work) demotedLeaders(selects func(*partition) bool) []string {
 	leaders, reasons := map[int32]bool{}, map[string]bool{}
 	for p := range w.partitions {
-		if w.successor(p) < 0 {
+		if w.successor(p) < 0 || !selects(p) {
 			continue
 		}
 		leaders[w.nextLeader(p)] = true
@@ -123,7 +133,7 @@ func (w *work) notDemoted() []string {
 		switch {
 		case p.topic.isKept:
 			reasons[placement.ByKeep.String()] = true
-		case p.isMoving:
+		case p.isMoving && !w.awaits(p), w.demotesAfterWait(p):
 			reasons[placement.ByMoving.String()] = true
 		case !w.elects:
 			reasons["This cluster does not elect leaders on request. Use the tools of your platform."] = true

@@ -225,7 +225,8 @@ func (w *work) notes(c conditions) (notes []string) {
 	}
 	if followed > 0 {
 		notes = append(notes, fmt.Sprintf("Another tool or resource seems to be moving %s of a broker to empty or demote. "+
-			"Apply waits for them, and leaves their throttle.", display.Count(followed, "partition")))
+			"Apply waits for them, and leaves their throttle. The table leaves out what it does with them afterwards.",
+			display.Count(followed, "partition")))
 	}
 	if lastCopies > 0 {
 		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s without a healthy replica on another broker "+

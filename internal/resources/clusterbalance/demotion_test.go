@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package clusterbalance
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+)
+
+// gainingReplica returns a cluster in which the resource of a topic adds broker 3 to a partition on these brokers.
+func gainingReplica(former ...int32) *cluster {
+	d := onBrokers(4, 1, append(former, 3))
+	d.moving = map[int32]kafkaapi.Reassignment{0: {Replicas: d.lists[0], Adding: []int32{3}}}
+
+	c := newCluster(d.reading(), nil)
+	c.topics[0].partitions[0].isOfTopic = true
+	return c
+}
+
+func TestPlanOfADemotionBesideAMove(t *testing.T) {
+	const remain = "Leaders remain on demoted broker 1. "
+	byMove, byCordon := remain+placement.ByMoving.String(), remain+placement.ByCordon.String()
+	byPlatform := remain + "This cluster does not elect leaders on request. Use the tools of your platform."
+
+	for name, tt := range map[string]struct {
+		change func(*cluster, *goal)
+		// want is the only shortfall, or empty if there is none.
+		want string
+	}{
+		"a topic's move":           {func(*cluster, *goal) {}, ""},
+		"a cordon of another list": {func(_ *cluster, g *goal) { g.Cordoned = []int32{4} }, ""},
+		"a cordon in the goal":     {func(_ *cluster, g *goal) { g.Cordoned = []int32{3} }, byCordon},
+		"a cordon in Kafka":        {func(c *cluster, _ *goal) { c.brokers[1].isCordoned = true }, byCordon},
+		"no elections":             {func(c *cluster, _ *goal) { c.elects = false }, byPlatform},
+	} {
+		for _, former := range [][]int32{{1, 2}, {1}} {
+			c, g := gainingReplica(former...), demoting(1)
+			g.Tolerance = 1
+			tt.change(c, &g)
+
+			w, err := decide(c, g, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			said := w.summary(conditions{})
+			if strings.Join(w.shortfalls, " ") != tt.want || (said.Summary() == planSummary) != (tt.want == "") ||
+				strings.Contains(said.Detail(), "still lead") {
+				t.Errorf("%s, from %v: %s\n%s", name, former, said.Summary(), said.Detail())
+			}
+			expectSays(t, w, conditions{}, "Apply waits for them", "The table leaves out what it does with them afterwards.")
+		}
+	}
+
+	ofAnotherTool := gainingReplica(1, 2)
+	ofAnotherTool.topics[0].partitions[0].isOfTopic = false
+	w, err := decide(ofAnotherTool, demoting(1), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectSays(t, w, conditions{}, byMove)
+}
+
+// The new replica cannot lead either.
+func TestPlanNamesALeaderWithoutASuccessorAfterTheWait(t *testing.T) {
+	w, err := decide(gainingReplica(1), demoting(1, 3), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectSays(t, w, conditions{}, "still lead 1 partition")
+}
+
+// A move that begins in the last round of an apply is left for the next one.
+func TestEndOfAnApplyNamesTheLeadersOfAMoveThatItDidNotAwait(t *testing.T) {
+	a := &applying{goal: demoting(1)}
+	w, err := decide(gainingReplica(1, 2), a.goal, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	a.warnOfRest(w)
+	if len(a.diags) != 1 || !strings.Contains(a.diags[0].Detail(), "Leaders remain on demoted broker 1. "+placement.ByMoving.String()) {
+		t.Errorf("The apply says %v", a.diags)
+	}
+}
