@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
@@ -46,8 +45,8 @@ func writePart(root, name, text string) error {
 // headline returns the sentences of the README. The table for users ends with their two figures.
 func headline(figures []figure) string {
 	plan, apply := figures[len(figures)-2], figures[len(figures)-1]
-	return fmt.Sprintf("With the configs of %s on %d cores and %d ms of latency, a plan without changes takes %.0f s.\n"+
-		"An apply that changes all of them takes %.0f s, and %.0f s with an empty provider that has the same resources and sends nothing to Kafka.\n\n",
-		display.Count(plan.course.size, "topic"), runtime.NumCPU(), plan.course.latency.Milliseconds(),
+	return fmt.Sprintf("With the configs of %s and %d ms of latency, on `%s`, a plan without changes takes %.1f s.\n"+
+		"An apply that changes all of them takes %.1f s, and %.1f s with an empty provider that has the same resources and sends nothing to Kafka.\n\n",
+		display.Count(plan.course.size, "topic"), plan.course.latency.Milliseconds(), machine(),
 		plan.ours.Seconds, apply.ours.Seconds, apply.baseline.Seconds)
 }

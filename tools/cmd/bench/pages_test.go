@@ -79,7 +79,7 @@ func TestHeadlineQuotesThePlanAndTheApply(t *testing.T) {
 		t.Errorf("The headline would quote %s", plan.cells())
 	}
 
-	for _, want := range []string{"1,000 topics", "without changes takes 4 s", "takes 5 s, and 4 s with"} {
+	for _, want := range []string{"1,000 topics", machine(), "without changes takes 4.0 s", "takes 5.0 s, and 4.0 s with"} {
 		if got := headline(figures); !strings.Contains(got, want) {
 			t.Errorf("Want %q in:\n%s", want, got)
 		}
