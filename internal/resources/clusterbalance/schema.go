@@ -63,8 +63,8 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 				"brokers that are cordoned in Kafka. A partition with a replica on such a broker does not move, " +
 				"unless it also has one on a broker of `brokers_to_empty`. Then both replicas move."),
 			"demoted": brokerSet("IDs of brokers that give their leaders to other healthy replicas. No data is copied for this. " +
-				"A partition keeps its leader if it matches `keep`, is being reassigned, or has a replica on a cordoned broker. " +
-				"When you remove an ID, the leaders even out again."),
+				"A partition keeps its leader if it matches `keep`, has a replica on a cordoned broker, or has a reassignment " +
+				"that the balance does not wait for. When you remove an ID, the leaders even out again."),
 			"keep": schema.SetAttribute{
 				ElementType: types.StringType,
 				Optional:    true,
