@@ -270,6 +270,7 @@ func TestPlanSaysThatLeadersRemainOnlyIfTheyDo(t *testing.T) {
 		"its own move with a cordon":       {ofBalance, goal{cordoned: []int32{0}}, true},
 		"another tool's move":              {ofAnotherTool(0, 1, 2), goal{}, true},
 		"another tool's move that empties": {ofAnotherTool(0, 2), goal{toEmpty: []int32{1}}, false},
+		"the same for a topic in keep":     {ofAnotherTool(0, 2), goal{toEmpty: []int32{1}, keep: []string{"orders"}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			besideOrders(t, func(t *testing.T, o *operator, orders *partition) {

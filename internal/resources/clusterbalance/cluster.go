@@ -100,6 +100,11 @@ func (p *partition) isThrottled() bool {
 // isHealthy reports whether a broker has a good copy of the partition, or has none yet.
 func (p *partition) isHealthy(id int32) bool { return !slices.Contains(p.unhealthy, id) }
 
+// endsHealthy is isHealthy for the end of a reassignment, when its new replicas are in sync.
+func (p *partition) endsHealthy(id int32) bool {
+	return p.isHealthy(id) || !slices.Contains(p.former, id)
+}
+
 // isOn reports whether one of the brokers has a replica of the partition, or is getting one.
 func (p *partition) isOn(ids []int32) bool { return placement.HasAny(p.target, ids) }
 

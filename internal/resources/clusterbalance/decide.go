@@ -204,8 +204,7 @@ func (w *work) successor(p *partition) int32 {
 		return -1
 	}
 	for _, id := range w.next(p) {
-		isAwaited := w.awaits(p) && !slices.Contains(p.former, id) // it is in sync after the wait
-		if w.mayLead(p, id) || isAwaited && !w.isDemoted(id) {
+		if w.mayLead(p, id) || w.awaits(p) && p.endsHealthy(id) && !w.isDemoted(id) {
 			return id
 		}
 	}
@@ -223,16 +222,14 @@ func (w *work) next(p *partition) []int32 {
 // nextLeader returns the leader of a partition after the apply, -1 if it has none.
 func (w *work) nextLeader(p *partition) int32 {
 	next := w.next(p)
-	// A new replica is in sync when its reassignment ends.
-	isGood := func(id int32) bool { return p.isHealthy(id) || !slices.Contains(p.former, id) }
 
 	switch {
-	case w.mayElect(p) && (!p.isMoving || w.awaits(p)) && isGood(next[0]) && !w.isDemoted(next[0]):
+	case w.mayElect(p) && (!p.isMoving || w.awaits(p)) && p.endsHealthy(next[0]) && !w.isDemoted(next[0]):
 		return next[0]
 	case p.Leader < 0 || slices.Contains(next, p.Leader):
 		return p.Leader
 	}
-	return next[max(slices.IndexFunc(next, isGood), 0)] // Kafka's choice when it removes the leader
+	return next[max(slices.IndexFunc(next, p.endsHealthy), 0)] // Kafka's choice when it removes the leader
 }
 
 // mayElect reports whether an apply makes the first replica of a partition its leader.

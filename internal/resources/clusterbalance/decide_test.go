@@ -100,7 +100,12 @@ func (d described) decide(t *testing.T, g goal) *work {
 	for p := range c.partitions {
 		p.isOwn = d.own && p.isMoving
 	}
+	return decided(t, c, g)
+}
 
+// decided returns the work for a goal that must be possible.
+func decided(t *testing.T, c *cluster, g goal) *work {
+	t.Helper()
 	w, err := decide(c, g, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,10 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
+const remain = "Leaders remain on demoted broker 1. "
+
+var byMove = remain + placement.ByMoving.String()
+
 // gainingReplica returns a cluster in which the resource of a topic adds broker 3 to a partition on these brokers.
 func gainingReplica(former ...int32) *cluster {
 	d := onBrokers(4, 1, append(former, 3))
@@ -21,8 +25,7 @@ func gainingReplica(former ...int32) *cluster {
 }
 
 func TestPlanOfADemotionBesideAMove(t *testing.T) {
-	const remain = "Leaders remain on demoted broker 1. "
-	byMove, byCordon := remain+placement.ByMoving.String(), remain+placement.ByCordon.String()
+	byCordon := remain + placement.ByCordon.String()
 	byPlatform := remain + "This cluster does not elect leaders on request. Use the tools of your platform."
 
 	for name, tt := range map[string]struct {
@@ -41,47 +44,35 @@ func TestPlanOfADemotionBesideAMove(t *testing.T) {
 			g.Tolerance = 1
 			tt.change(c, &g)
 
-			w, err := decide(c, g, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			w := decided(t, c, g)
 			said := w.summary(conditions{})
 			if strings.Join(w.shortfalls, " ") != tt.want || (said.Summary() == planSummary) != (tt.want == "") ||
 				strings.Contains(said.Detail(), "still lead") {
 				t.Errorf("%s, from %v: %s\n%s", name, former, said.Summary(), said.Detail())
 			}
-			expectSays(t, w, conditions{}, "Apply waits for them", "The table leaves out what it does with them afterwards.")
+			expectSays(t, w, conditions{}, "Apply waits for them", "The table leaves out what the apply does with them afterwards.")
 		}
 	}
 
-	ofAnotherTool := gainingReplica(1, 2)
-	ofAnotherTool.topics[0].partitions[0].isOfTopic = false
-	w, err := decide(ofAnotherTool, demoting(1), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	expectSays(t, w, conditions{}, byMove)
+}
+
+// A limit can leave the copy off the cordoned broker to the next apply. The cordon itself needs no change.
+func TestDemotionBlamesNoCordonThatEndsWithAnEmptiedBroker(t *testing.T) {
+	g := demoting(1)
+	g.Cordoned, g.toEmpty = []int32{2}, []int32{2}
+	expectSays(t, decided(t, gainingReplica(1, 2), g), conditions{}, byMove)
 }
 
 // The new replica cannot lead either.
 func TestPlanNamesALeaderWithoutASuccessorAfterTheWait(t *testing.T) {
-	w, err := decide(gainingReplica(1), demoting(1, 3), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	expectSays(t, w, conditions{}, "still lead 1 partition")
+	expectSays(t, decided(t, gainingReplica(1), demoting(1, 3)), conditions{}, "still lead 1 partition")
 }
 
 // A move that begins in the last round of an apply is left for the next one.
 func TestEndOfAnApplyNamesTheLeadersOfAMoveThatItDidNotAwait(t *testing.T) {
 	a := &applying{goal: demoting(1)}
-	w, err := decide(gainingReplica(1, 2), a.goal, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	a.warnOfRest(w)
-	if len(a.diags) != 1 || !strings.Contains(a.diags[0].Detail(), "Leaders remain on demoted broker 1. "+placement.ByMoving.String()) {
+	a.warnOfRest(decided(t, gainingReplica(1, 2), a.goal))
+	if len(a.diags) != 1 || !strings.Contains(a.diags[0].Detail(), byMove) {
 		t.Errorf("The apply says %v", a.diags)
 	}
 }

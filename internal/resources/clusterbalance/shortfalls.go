@@ -118,7 +118,7 @@ func (w *work) notDemoted() []string {
 
 // demotesAfterWait reports whether an apply waits for the reassignment of a partition, and can then change its leader.
 func (w *work) demotesAfterWait(p *partition) bool {
-	return w.awaits(p) && w.elects && !w.isCordoned(p.target)
+	return w.awaits(p) && !p.topic.isKept && w.elects && !w.isCordoned(p.target)
 }
 
 // demotedLeaders names the demoted brokers that lead a selected partition with another healthy replica.
@@ -130,10 +130,13 @@ func (w *work) demotedLeaders(selects func(*partition) bool) []string {
 		}
 		leaders[w.nextLeader(p)] = true
 
+		// The apply may empty a broker after its wait, and that also moves the replicas on cordoned brokers.
+		isStuckAfterWait := w.awaits(p) && (!w.elects || w.isCordoned(p.target) && !p.isOn(w.goal.toEmpty))
+
 		switch {
 		case p.topic.isKept:
 			reasons[placement.ByKeep.String()] = true
-		case p.isMoving && !w.awaits(p), w.demotesAfterWait(p):
+		case p.isMoving && !isStuckAfterWait:
 			reasons[placement.ByMoving.String()] = true
 		case !w.elects:
 			reasons["This cluster does not elect leaders on request. Use the tools of your platform."] = true

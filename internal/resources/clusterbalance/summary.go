@@ -225,7 +225,7 @@ func (w *work) notes(c conditions) (notes []string) {
 	}
 	if followed > 0 {
 		notes = append(notes, fmt.Sprintf("Another tool or resource seems to be moving %s of a broker to empty or demote. "+
-			"Apply waits for them, and leaves their throttle. The table leaves out what it does with them afterwards.",
+			"Apply waits for them, and leaves their throttle. The table leaves out what the apply does with them afterwards.",
 			display.Count(followed, "partition")))
 	}
 	if lastCopies > 0 {
