@@ -61,6 +61,9 @@ func TestDemotionBlamesNoCordonThatEndsWithAnEmptiedBroker(t *testing.T) {
 	g := demoting(1)
 	g.Cordoned, g.toEmpty = []int32{2}, []int32{2}
 	expectSays(t, decided(t, gainingReplica(1, 2), g), conditions{}, byMove)
+
+	g.Cordoned = []int32{3}
+	expectSays(t, decided(t, gainingReplica(1, 2), g), conditions{}, remain+placement.ByCordon.String())
 }
 
 // The new replica cannot lead either.

@@ -130,8 +130,8 @@ func (w *work) demotedLeaders(selects func(*partition) bool) []string {
 		}
 		leaders[w.nextLeader(p)] = true
 
-		// The apply may empty a broker after its wait, and that also moves the replicas on cordoned brokers.
-		isStuckAfterWait := w.awaits(p) && (!w.elects || w.isCordoned(p.target) && !p.isOn(w.goal.toEmpty))
+		// The cordon of a broker to empty is no reason, because it can stay until that broker is empty.
+		isStuckAfterWait := w.awaits(p) && (!w.elects || w.isCordoned(placement.Added(w.goal.toEmpty, p.target)))
 
 		switch {
 		case p.topic.isKept:
