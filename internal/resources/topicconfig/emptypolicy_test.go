@@ -12,14 +12,7 @@ func TestEachChangeToAnEmptyCleanupPolicyHasAWarning(t *testing.T) {
 	const summary, key = "Cleanup policy is empty", "cleanup.policy"
 	empty, blank, compact, ofBrokers := configs{key: ""}, configs{key: " "}, configs{key: "compact"}, configs{"log.cleanup.policy": ""}
 
-	for name, tt := range map[string]struct {
-		resource string
-		present  configs
-		imports  bool
-		config   values
-		// names is the object in the warning, or empty if there is none.
-		names string
-	}{
+	for name, tt := range map[string]slip{
 		"a takeover":             {typeName, nil, false, declare(orders, empty), `cleanup.policy of topic "orders"`},
 		"an update":              {typeName, compact, true, declare(orders, empty), `"orders"`},
 		"a blank":                {typeName, nil, true, declare(orders, blank), `"orders"`},
@@ -40,20 +33,6 @@ func TestEachChangeToAnEmptyCleanupPolicyHasAWarning(t *testing.T) {
 		"a secret has its own":   {typeName, compact, true, values{"topic": orders, "sensitive_config": empty}, ""},
 		"an unmanaged new topic": {wholeTopic, nil, false, values{"name": "new"}, ""},
 	} {
-		t.Run(name, func(t *testing.T) {
-			tf := startFake(t, tt.present).tf
-			r := tf.Resource(tt.resource)
-			if tt.imports {
-				tf.Walk().Import(r, orders).None(t)
-			}
-
-			got := withSummary(t, tf.Plan(r, tt.config), summary)
-			if tt.names == "" {
-				got.None(t)
-				return
-			}
-			expectFolded(t, got, summary, tt.names, "does not mean the default", "read the next plan")
-			withSummary(t, tf.ApplyWalk().Plan(r, tt.config), summary).None(t)
-		})
+		t.Run(name, func(t *testing.T) { tt.expect(t, summary, "does not mean the default", "read the next plan") })
 	}
 }

@@ -3,20 +3,12 @@
 package topicconfig_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 const wrongUnit = "Retention may have the wrong unit"
-
-// withSummary returns the warnings that have a summary. The plan must have no error.
-func withSummary(t *testing.T, plan *acctest.Plan, summary string) acctest.Diagnostics {
-	t.Helper()
-	plan.Diagnostics.NoErrors(t)
-	return slices.DeleteFunc(plan.Diagnostics, func(d acctest.Diagnostic) bool { return d.Summary != summary })
-}
 
 func aboutTheUnit(t *testing.T, plan *acctest.Plan) acctest.Diagnostics {
 	t.Helper()

@@ -13,14 +13,7 @@ func TestEachChangeToARetentionOfZeroHasAWarning(t *testing.T) {
 	noTime, noSize, both := configs{ms: "0"}, configs{size: "0"}, configs{ms: "0", size: "0"}
 	noLimit, ofBrokers := configs{ms: "-1", size: "-1"}, configs{"log.retention.ms": "0", "log.retention.bytes": "0"}
 
-	for name, tt := range map[string]struct {
-		resource string
-		present  configs
-		imports  bool
-		config   values
-		// names has the configs and the object in the warning, or is empty if there is none.
-		names string
-	}{
+	for name, tt := range map[string]slip{
 		"a takeover":               {typeName, nil, false, declare(orders, noSize), `planned retention.bytes of topic "orders"`},
 		"an update":                {typeName, noLimit, true, declare(orders, noTime), `planned retention.ms of topic "orders"`},
 		"both configs":             {typeName, nil, true, declare(orders, both), `planned retention.bytes and retention.ms of topic "orders"`},
@@ -48,20 +41,6 @@ func TestEachChangeToARetentionOfZeroHasAWarning(t *testing.T) {
 		"a sensitive value":   {typeName, nil, true, values{"topic": orders, "sensitive_config": noSize}, ""},
 		"other retentions":    {typeName, nil, true, declare(orders, configs{"delete.retention.ms": "0", "local.retention.bytes": "0"}), ""},
 	} {
-		t.Run(name, func(t *testing.T) {
-			tf := startFake(t, tt.present).tf
-			r := tf.Resource(tt.resource)
-			if tt.imports {
-				tf.Walk().Import(r, orders).None(t)
-			}
-
-			got := withSummary(t, tf.Plan(r, tt.config), summary)
-			if tt.names == "" {
-				got.None(t)
-				return
-			}
-			expectFolded(t, got, summary, tt.names, "write -1")
-			withSummary(t, tf.ApplyWalk().Plan(r, tt.config), summary).None(t)
-		})
+		t.Run(name, func(t *testing.T) { tt.expect(t, summary, "write -1") })
 	}
 }
