@@ -53,7 +53,6 @@ func TestPlanOfADemotionBesideAMove(t *testing.T) {
 			expectSays(t, w, conditions{}, "Apply waits for them", "The table leaves out what the apply does with them afterwards.")
 		}
 	}
-
 }
 
 // A limit can leave the copy off the cordoned broker to the next apply. The cordon itself needs no change.

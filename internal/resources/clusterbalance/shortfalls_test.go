@@ -54,10 +54,7 @@ func TestDemotionBlamesOnlyACordonThatExists(t *testing.T) {
 			p.isUnsettled = true
 		}
 
-		w, err := decide(c, demoting(1), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := decided(t, c, demoting(1))
 		text, hasCordon := strings.Join(w.notDemoted(), " "), cordoned != nil
 		if strings.Contains(text, "cordon") != hasCordon || strings.Contains(text, "not certain yet. Apply again.") == hasCordon {
 			t.Errorf("With the cordoned brokers %v: %s", cordoned, text)
