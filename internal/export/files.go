@@ -111,8 +111,6 @@ func providerBlock(clusterID string, secrets []string, patterns ...string) file 
 		comment(body, "Terraform ignores these configs unless a resource declares them. This attribute hides KAFKA_UNMANAGED_KEYS.")
 		body.SetAttributeValue("unmanaged_keys", textList(append(configset.ExactGlobs(secrets), patterns...)))
 	}
-	comment(body, "Uncomment the next line to fail the plan if a change would do harm. By default, the plan only warns.")
-	comment(body, `fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]`)
 	return file{providerFile, hclwrite.Format(f.Bytes())}
 }
 

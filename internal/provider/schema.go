@@ -89,6 +89,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Optional:    true,
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(shared.Glob)},
 				MarkdownDescription: "Names or patterns of topics that may be deleted or replaced although `deletion_protection` is `true`. " +
+					"A topic with records also needs an entry in `accept_risks`. " +
 					"The plan warns for each, except with `-replace` or `replace_triggered_by`. " +
 					"A pattern never matches an internal topic. Default: none. " +
 					"Environment variable: `KAFKA_DELETABLE_TOPICS`, separated by commas.",
@@ -97,19 +98,17 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				ElementType: types.StringType,
 				Optional:    true,
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(riskValidator)},
-				MarkdownDescription: "Risks that fail the plan instead of causing a warning: `data_loss`, `unread_data_loss`, " +
-					"`outage`, `lockout` and `key_order`. `data_loss` includes `unread_data_loss`. The plan also fails if it " +
-					"cannot check a listed risk, for example because a permission is missing. The guide \"Stop harmful changes\" " +
-					"has the exceptions. The apply checks the writes that the plan may have missed, such as those of a value that " +
-					"was unknown, and stops a write that has a listed risk. " +
-					"While `fail_on_risks` itself is unknown, every risk fails the plan. Default: none. " +
+				MarkdownDescription: "Risks that also stop a change if the provider cannot check them, for example because a permission is missing. " +
+					"Add `outage` and `lockout` to be stricter than the default. A risk that was found always stops, and so does a change " +
+					"that cannot be checked for `data_loss`, `unread_data_loss` or `key_order`. No value makes the provider less strict. " +
+					"While `fail_on_risks` itself is unknown, it counts as all risks. Default: none. " +
 					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas.",
 			},
 			attrAcceptRisks: schema.SetAttribute{
 				ElementType: types.StringType,
 				Optional:    true,
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(acceptedRiskValidator)},
-				MarkdownDescription: "Exceptions to `fail_on_risks` that stay warnings. Each is `<name>:<object>`, " +
+				MarkdownDescription: "Risks that cause a warning instead of an error. The plan and the apply both need them. Each is `<name>:<object>`, " +
 					"such as `unread_data_loss:orders`, or a pattern such as `*:test-*`. The error of a risk proposes its entry. " +
 					"An entry may end with its last day in UTC: `data_loss:orders@2027-01-31`. Default: none. " +
 					"Environment variable: `KAFKA_ACCEPT_RISKS`, separated by commas.",

@@ -85,7 +85,7 @@ func checkedList(v value, check func(string) error, diags *diag.Diagnostics) []s
 }
 
 // riskPolicy returns fail_on_risks and accept_risks. An unknown value counts as the strictest one, because the
-// apply does not check risks.
+// apply does not repeat all checks.
 func riskPolicy(b block, diags *diag.Diagnostics) risk.Policy {
 	policy := risk.Policy{Accept: checkedList(b.value(attrAcceptRisks), risk.CheckAccepted, diags), Now: time.Now()}
 

@@ -18,6 +18,10 @@ type ACLFacts struct {
 	// Existing has the names of the resources by type, for the types that could be listed. It is needed unless
 	// Unprotected is Closed.
 	Existing map[string][]string
+	// HasUsers says whether one of the resources that a new ACL closes is in use. UsersNotRead says why that is unknown.
+	// They are needed if NeedsUsers says so.
+	HasUsers     bool
+	UsersNotRead Reason
 	// Policy has the accepted risks.
 	Policy Policy
 }
@@ -236,7 +240,7 @@ func (f ACLFacts) denial(acl ACL) []Finding {
 // all other users and operations.
 func (f ACLFacts) firstACL(acl ACL) []Finding {
 	s, object := acl.scope(), "first-acl/"+acl.scope().object()
-	admitsAll := acl.grants(everyone, "All", acl) && acl.Host == wildcard
+	question := fmt.Sprintf("whether the first ACL on %s locks out its users", s)
 
 	effect := fmt.Sprintf("This is the first ACL on %s. With allow.everyone.if.no.acl.found=true, all but super users then need "+
 		"an ACL for it. That includes Terraform itself and the brokers.", s)
@@ -247,20 +251,46 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 	}
 
 	switch {
-	case f.Unprotected == Closed || f.protects(s) || admitsAll:
+	case !f.mayClose(acl):
 		return nil
 	case !s.isKnown():
 		return []Finding{NotChecked(Lockout, object, "whether a new ACL is the first ACL on its resource",
 			Reason{Text: "the resource is not known until the apply."})}
 	case f.Unprotected == Unreadable:
-		return []Finding{NotChecked(Lockout, object, fmt.Sprintf("whether the first ACL on %s locks out its users", s), f.Reason)}
-	case f.isUnused(s):
+		return []Finding{NotChecked(Lockout, object, question, f.Reason)}
+	case f.isUnused(acl):
 		return f.futureTopics(acl, object)
+	case f.NeedsUsers(acl) && !f.HasUsers:
+		reason := cmp.Or(f.UsersNotRead, Reason{Text: "it found no sign of such users."})
+		return []Finding{NotChecked(Lockout, object, question, reason.With(effect+hiddenDefault))}
 	case f.Unprotected == MaybeOpen:
 		return []Finding{Harm(Lockout, object, doubtful, effect+remedy+hiddenDefault)}
 	default:
 		return []Finding{Harm(Lockout, object, summary, effect+remedy)}
 	}
+}
+
+// mayClose reports whether a new ACL may close resources that are open to everyone now.
+func (f ACLFacts) mayClose(acl ACL) bool {
+	admitsAll := acl.grants(everyone, "All", acl) && acl.Host == wildcard
+	return f.Unprotected != Closed && !f.protects(acl.scope()) && !admitsAll
+}
+
+// NeedsUsers reports whether the rules for a new ACL need HasUsers. If brokers hide their default, the cluster may be
+// closed, so a first ACL is a risk only where it can cut someone off. The cluster itself always has users.
+func (f ACLFacts) NeedsUsers(acl ACL) bool {
+	s := acl.scope()
+	return f.Unprotected == MaybeOpen && s.isKnown() && !s.covers(clusterScope) && f.mayClose(acl) && !f.isUnused(acl)
+}
+
+// ClosedBy returns those of the named resources for which a new ACL is the first one.
+func (f ACLFacts) ClosedBy(acl ACL, names []string) (found []string) {
+	for _, name := range names {
+		if resource := f.Dialect.resource(acl.ResourceType, name); acl.scope().covers(resource) && !f.protects(resource) {
+			found = append(found, name)
+		}
+	}
+	return found
 }
 
 // firstClusterACLRemedy has an order, because any ACL on the cluster takes the right to create the next one.
@@ -294,13 +324,10 @@ func (f ACLFacts) futureTopics(acl ACL, object string) []Finding {
 	return []Finding{Note("First ACL on a new topic may lock out Terraform", detail)}
 }
 
-// isUnused reports whether it is known that the scope has no resource without an ACL.
-func (f ACLFacts) isUnused(s scope) bool {
-	names, isListed := f.Existing[s.kind]
-	return isListed && !slices.ContainsFunc(names, func(name string) bool {
-		resource := f.Dialect.resource(s.kind, name)
-		return s.covers(resource) && !f.protects(resource)
-	})
+// isUnused reports whether it is known that a new ACL closes no resource that exists.
+func (f ACLFacts) isUnused(acl ACL) bool {
+	names, isListed := f.Existing[acl.ResourceType]
+	return isListed && len(f.ClosedBy(acl, names)) == 0
 }
 
 // LockoutsNotRead takes the place of Lockouts if the present ACLs could not be listed.
@@ -318,12 +345,4 @@ func OutagesNotRead(change ACLChange, reason Reason) []Finding {
 
 	object := "acl/" + acl.scope().object()
 	return []Finding{NotChecked(Outage, object, "whether a change of ACLs stops applications", reason).Quietly()}
-}
-
-// UnnamedObjects returns the objects that a finding about a new ACL has in a plan that does not know all its attributes.
-func (a ACL) UnnamedObjects(f Finding) []string {
-	if strings.HasPrefix(f.Object, "first-acl/") {
-		return []string{"first-acl/" + scope{}.object()}
-	}
-	return []string{"deny/" + scope{}.object(), "deny/" + a.scope().object()}
 }

@@ -72,8 +72,8 @@ func (r Reason) With(paragraph string) Reason {
 
 const notCheckedSummary = "Risk of a planned change was not checked"
 
-// NotChecked returns a finding about a risk whose facts could not be read. It fails a plan like the risk
-// itself. question completes "The provider did not check".
+// NotChecked returns a finding about a risk whose facts could not be read. Policy says whether it fails a plan.
+// question completes "The provider did not check".
 func NotChecked(name Name, object, question string, reason Reason) Finding {
 	return Finding{
 		Risk:     name,

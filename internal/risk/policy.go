@@ -12,8 +12,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 )
 
-// Policy says which findings fail a plan. With the zero value, none does.
+// Policy says which findings stop a change. The zero value is the provider's default.
 type Policy struct {
+	// FailOn has further risks that also stop a change if they were not checked.
 	FailOn []Name
 	// Accept has patterns of Finding.ID. Each may end with its last day: data_loss:orders@2027-01-31.
 	Accept []string
@@ -21,10 +22,18 @@ type Policy struct {
 	Now time.Time
 }
 
-// Fails reports whether a finding is an error. To fail on data_loss includes unread_data_loss.
+// Fails reports whether a finding is an error.
 func (p Policy) Fails(f Finding) bool {
-	isListed := slices.Contains(p.FailOn, f.Risk) || f.Risk == UnreadDataLoss && slices.Contains(p.FailOn, DataLoss)
-	return isListed && p.AcceptedBy(f) == ""
+	return (f.StopsByDefault() || slices.Contains(p.FailOn, f.Risk)) && p.AcceptedBy(f) == ""
+}
+
+// StopsByDefault reports whether a finding is an error without FailOn. A risk that was found always is. One that was
+// not checked is an error if nothing can undo its harm.
+func (f Finding) StopsByDefault() bool {
+	if f.IsNotChecked() {
+		return f.Risk == DataLoss || f.Risk == UnreadDataLoss || f.Risk == KeyOrder
+	}
+	return !f.IsNote()
 }
 
 // AcceptedBy returns the first entry that accepts a finding, or "" if none does.

@@ -56,6 +56,9 @@ func aclLockouts(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 	case facts.DependsOnDefault(a.recorded.Removed, a.recorded.Added):
 		facts = f.ACLsWithDefault(ctx)
 	}
+	if facts.NeedsUsers(a.recorded.Added) {
+		facts.HasUsers, facts.UsersNotRead = f.hasUsers(ctx, facts, a.recorded.Added)
+	}
 
 	changes, unlock := f.aclChanges.lock()
 	defer unlock()

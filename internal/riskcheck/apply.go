@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // maxFactAge is how long the writes of an apply share their facts. An apply can take hours, and a thousand resources
@@ -51,25 +50,6 @@ func (a *ApplyFacts) Expire() {
 
 // UnknownEntity stands for the entity of a quota that the plan does not know.
 func UnknownEntity() kafkaapi.QuotaEntity { return kafkaapi.QuotaEntity{User: "unknown"} }
-
-// UnnamedObjects returns the objects that a finding has in a plan that does not know the object of the change.
-func UnnamedObjects(change Change, f risk.Finding) []string {
-	switch change := change.(type) {
-	case *ACL:
-		return risk.ACL(change.After).UnnamedObjects(f)
-	case Quotas:
-		return []string{"quota/" + UnknownEntity().String()}
-	case Credentials:
-		return nil
-	case MinimumWrite:
-		if change.Creates && change.Entity.Type == kafkaapi.EntityTopic {
-			return []string{UnknownName}
-		}
-		return nil
-	default:
-		return []string{UnknownName}
-	}
-}
 
 // withoutCreated removes the topics that this apply has created.
 func (f *Facts) withoutCreated(ctx context.Context, topics []string) []string {

@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -70,13 +72,38 @@ func (f *Facts) resourceNames(ctx context.Context) map[string][]string {
 		existing["Topic"] = topics.names
 	}
 
-	if groups, reason := f.Groups(ctx); !reason.IsSet() {
-		existing["Group"] = make([]string, len(groups))
-		for i, group := range groups {
-			existing["Group"][i] = group.Name
-		}
+	if _, reason := f.Groups(ctx); !reason.IsSet() {
+		existing["Group"] = f.groupNames(ctx)
 	}
 	return existing
+}
+
+func (f *Facts) groupNames(ctx context.Context) (names []string) {
+	groups, _ := f.Groups(ctx)
+	for _, group := range groups {
+		names = append(names, group.Name)
+	}
+	return names
+}
+
+// hasUsers reports whether a first ACL closes a topic that has had records, or a group or a transactional ID that
+// exists. reason says why there may be one although it has found none.
+func (f *Facts) hasUsers(ctx context.Context, facts risk.ACLFacts, acl risk.ACL) (found bool, reason risk.Reason) {
+	switch acl.ResourceType {
+	case "Topic":
+		topics := f.topicNames(ctx)
+		used, reason := f.withPastRecords(ctx, facts.ClosedBy(acl, topics.names))
+		return len(used) > 0, cmp.Or(topics.notRead, reason)
+	case "Group":
+		_, reason := f.Groups(ctx)
+		return len(facts.ClosedBy(acl, f.groupNames(ctx))) > 0, reason
+	case "TransactionalID":
+		listed := f.listedTransactions(ctx)
+		ids := slices.Concat(slices.Collect(maps.Values(listed.byCoordinator))...)
+		return len(facts.ClosedBy(acl, ids)) > 0, notRead(listed.err)
+	default:
+		return false, risk.Reason{}
+	}
 }
 
 const (

@@ -55,7 +55,7 @@ func on[C Change](judgeKind func(context.Context, *Facts, C) []risk.Finding) jud
 type unread int
 
 const (
-	// fails means that the plan fails as if the risk had been found.
+	// fails means that risk.Policy decides whether the plan fails.
 	fails unread = iota
 	// notes means that the plan passes with a note.
 	notes

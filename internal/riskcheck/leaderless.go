@@ -17,8 +17,6 @@ import (
 type MinimumWrite struct {
 	alone
 	Entity kafkaapi.Entity
-	// Creates says that a new resource takes over the configs.
-	Creates bool
 }
 
 // forgottenLeaders judges the configs of a plan with its shared facts, and a MinimumWrite with a new reading.

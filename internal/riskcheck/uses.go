@@ -355,12 +355,16 @@ type transactionalIDs struct {
 	err           error
 }
 
-// transactions returns the transactional IDs of an ACL that had a transaction in the last hour, and why some may be missing.
-func (f *Facts) transactions(ctx context.Context, acl risk.ACL) (active []string, reason risk.Reason) {
-	listed := f.transactionalIDs.Value(func() transactionalIDs {
+func (f *Facts) listedTransactions(ctx context.Context) transactionalIDs {
+	return f.transactionalIDs.Value(func() transactionalIDs {
 		ids, err := f.kafka.TransactionalIDs(ctx)
 		return transactionalIDs{ids, err}
 	})
+}
+
+// transactions returns the transactional IDs of an ACL that had a transaction in the last hour, and why some may be missing.
+func (f *Facts) transactions(ctx context.Context, acl risk.ACL) (active []string, reason risk.Reason) {
+	listed := f.listedTransactions(ctx)
 
 	err := listed.err
 	for coordinator, ids := range listed.byCoordinator {

@@ -3,8 +3,10 @@
 package riskcheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
@@ -16,6 +18,20 @@ import (
 // that does not exist has no records. If the call names partitions, it reads only these.
 func (f *Facts) Writes(ctx context.Context, topics []string, only ...int32) map[string]risk.Writes {
 	return f.writes.read(ctx, topics, only, f.readWrites)
+}
+
+// withPastRecords returns those of the topics that have ever got a record, and why others may have. Unlike Records,
+// it never reads further topics in advance.
+func (f *Facts) withPastRecords(ctx context.Context, topics []string) (used []string, reason risk.Reason) {
+	writes := f.Writes(ctx, topics)
+	for _, topic := range topics {
+		if slices.ContainsFunc(writes[topic].Partitions, func(p risk.PartitionWrites) bool { return p.End > 0 }) {
+			used = append(used, topic)
+		} else {
+			reason = cmp.Or(reason, writes[topic].NotRead)
+		}
+	}
+	return used, reason
 }
 
 // readWrites asks the brokers.

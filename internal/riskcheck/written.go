@@ -27,22 +27,6 @@ func (w *Written) reaching(topic string) []risk.Written {
 	return slices.Concat(w.ofBrokers, w.ofTopics[topic])
 }
 
-// ResetKeys returns the configs of an entity that the writes have reset.
-func (w *Written) ResetKeys(entity kafkaapi.Entity) (keys []string) {
-	for _, write := range w.reaching(entity.Name) {
-		if write.IsAt(Configs{Entity: entity}.edit()) {
-			keys = append(keys, write.Reset...)
-		}
-	}
-
-	if entity.Type == kafkaapi.EntityBroker {
-		for i, key := range keys {
-			keys[i] = risk.BrokerKey(key)
-		}
-	}
-	return keys
-}
-
 // writeRecord is the one record of the values that an apply has replaced.
 type writeRecord struct {
 	turns turns

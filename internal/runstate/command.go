@@ -26,7 +26,7 @@ import (
 //	a repeated plan   planned before its first refresh   each resource reports a failed connection
 //
 // No guess turns off the validation by brokers: only a write that Terraform has requested does. Nor does a
-// guess turn off fail_on_risks: see isCertainlyApply.
+// guess turn off the risk checks: see isCertainlyApply.
 type Command struct {
 	// These are set before the first request for a resource.
 	expected       expectation

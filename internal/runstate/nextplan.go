@@ -23,7 +23,7 @@ import (
 // earlier ones. That happens if a value is still unknown in the plan itself. Test runs with parallel = true have the
 // opposite problem: their requests are mixed, so they can count as one plan.
 //
-// The applies of such a process do not remember earlier writes, so fail_on_risks can stop a resource for the change
+// The applies of such a process do not remember earlier writes, so a risk can stop a resource for the change
 // of another one.
 
 // currentPlan has the plan that requests belong to. The zero value has none.

@@ -26,14 +26,18 @@ func (r *Run) change(key Key, change func(m *Managed)) {
 		change(m)
 
 		if r.Command.spansPlans {
-			*m = Managed{IsWritten: m.IsWritten, AddedKeys: m.AddedKeys, isRebalanced: m.isRebalanced, writing: m.writing}
+			*m = Managed{IsWritten: m.IsWritten, IsReset: m.IsReset, AddedKeys: m.AddedKeys, isRebalanced: m.isRebalanced, writing: m.writing}
 		}
 	})
 }
 
 // forgetEarlierApply is called when a plan refreshes an object or plans to destroy it. If the Run serves several
 // plans, an earlier apply has written the object, not this one.
-func (r *Run) forgetEarlierApply(m *Managed) { m.IsWritten = m.IsWritten && !r.Command.spansPlans }
+func (r *Run) forgetEarlierApply(m *Managed) {
+	if r.Command.spansPlans {
+		m.IsWritten, m.IsReset = false, false
+	}
+}
 
 // Owner is a planned resource.
 type Owner struct {
@@ -118,6 +122,9 @@ func twiceInState(key Key, typeName string) diag.Diagnostic {
 
 // MarkWritten records that a resource has created or updated an object in this apply.
 func (r *Run) MarkWritten(key Key) { r.change(key, func(m *Managed) { m.IsWritten = true }) }
+
+// MarkReset sets Managed.IsReset.
+func (r *Run) MarkReset(key Key) { r.change(key, func(m *Managed) { m.IsReset = true }) }
 
 // MarkAdded sets Managed.AddedKeys.
 func (r *Run) MarkAdded(key ConfigsKey, added []string) {

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -25,6 +24,8 @@ type Write struct {
 	Present string
 	// Effect says in a sentence what the resource has written before. Default: nothing.
 	Effect string
+	// MustGoOn turns a stop into a warning, because the object would be worse off without the write.
+	MustGoOn bool
 }
 
 // NothingWritten is the sentence for a resource that stops before its first write. The apply of others goes on.
@@ -40,8 +41,7 @@ const (
 	AccessTakeover
 	// Drift replaces a value that is neither that of the state nor the planned one.
 	Drift
-	// Untracked replaces a value that the state does not have. A new plan would not change that, so it stops only for
-	// fail_on_risks.
+	// Untracked replaces a value that the state does not have. A new plan would not change that.
 	Untracked
 	// ComputedMoves are those of a balance, which its apply chooses.
 	ComputedMoves
@@ -49,25 +49,18 @@ const (
 	Minimum
 )
 
-// isAlwaysJudged reports whether the risks of such a write are warnings if they do not stop it.
-func (k WriteKind) isAlwaysJudged() bool { return k == Drift || k == Untracked || k == Minimum }
-
-// RechecksCreates reports whether RecheckRisks judges a takeover, so that a resource can skip requests of its own.
-func (r *Run) RechecksCreates() bool { return r.Kafka != nil && len(r.Risks.FailOn) > 0 }
+// showsAccepted reports whether the accepted risks of such a write are warnings, because no plan has shown them.
+func (k WriteKind) showsAccepted() bool { return k == Drift || k == Untracked || k == Minimum }
 
 // RecheckRisks is the check right before a write. After an error, the resource must not make it.
 func (r *Run) RecheckRisks(ctx context.Context, w Write) (diags diag.Diagnostics) {
-	if !w.Kind.isAlwaysJudged() && !r.RechecksCreates() {
-		return nil
-	}
-
 	facts := r.ApplyFacts().Start
 	if w.Kind != AccessTakeover {
 		facts = r.ApplyFacts().Recent()
 	}
 	for _, change := range w.Changes {
 		for _, f := range riskcheck.Check(ctx, facts, change) {
-			diags.Append(r.verdict(w, f, riskcheck.UnnamedObjects(change, f)))
+			diags.Append(r.verdict(w, f))
 		}
 	}
 	return diags
@@ -90,49 +83,41 @@ func (r *Run) RecheckMoves(ctx context.Context, w Write, moves *riskcheck.Moves)
 	return diags
 }
 
-// verdict returns the error or the warning for a finding about a write, or nil. unnamed are the objects that the
-// finding has in a plan with unknown values.
-func (r *Run) verdict(w Write, f risk.Finding, unnamed []string) diag.Diagnostic {
-	switch stops := w.Kind.stops(r.Risks, f, unnamed); {
-	case f.IsSkipped(), stops && f.IsDenied:
+// verdict returns the error or the warning for a finding about a write, or nil.
+func (r *Run) verdict(w Write, f risk.Finding) diag.Diagnostic {
+	fails := r.Risks.Fails(f)
+	if fails && !f.IsDenied && w.Present != "" {
+		f.Detail += "\n\n" + w.Present
+	}
+
+	switch {
+	case f.IsSkipped(), fails && f.IsDenied:
 		return diag.NewWarningDiagnostic(notCheckedSummary, f.Detail)
-	case stops:
-		if w.Present != "" {
-			f.Detail += "\n\n" + w.Present
-		}
-		return stop(f, r.stopsWrite(w, f))
-	case f.IsNote(), f.Quiet:
-		return nil
-	case w.Kind.isAlwaysJudged(), r.Risks.Fails(f): // the second is accepted only for an unknown name
+	case fails && w.MustGoOn:
+		f.Detail += "\n\nThe apply does not stop for this, because it has reset the former configs of the object already."
 		return r.warning(f)
-	default:
+	case fails:
+		return stop(f, w.whyStopped()+" "+r.howToAccept(f))
+	case f.IsNote(), f.Quiet, r.Risks.AcceptedBy(f) != "" && !w.Kind.showsAccepted():
 		return nil
-	}
-}
-
-func (k WriteKind) stops(policy risk.Policy, f risk.Finding, unnamed []string) bool {
-	switch k {
-	case Drift:
-		policy.FailOn = append(slices.Clone(policy.FailOn), risk.DataLoss)
-		return policy.Fails(f)
-	case Untracked, ComputedMoves:
-		return policy.Fails(f)
 	default:
-		isAccepted := func(object string) bool { return policy.AcceptedBy(risk.Finding{Risk: f.Risk, Object: object}) != "" }
-		return policy.Fails(f) && !slices.ContainsFunc(unnamed, isAccepted)
+		return r.warning(f)
 	}
 }
 
-func (r *Run) stopsWrite(w Write, f risk.Finding) string {
-	remedy := " " + cmp.Or(w.Effect, NothingWritten) + " Plan again to review the real change."
+// whyStopped says why the apply has judged the write, what it has written, and what to do.
+func (w Write) whyStopped() string {
+	const review = " Plan again to review the real change."
+
+	effect := cmp.Or(w.Effect, NothingWritten)
 	switch w.Kind {
 	case Drift:
-		return "They were changed outside Terraform since the last refresh." + remedy
+		return "They were changed outside Terraform since the last refresh. " + effect + review
 	case ComputedMoves:
-		return "fail_on_risks stops the moves that this apply has computed. " + cmp.Or(w.Effect, NothingWritten) +
+		return "The provider stops the moves that this apply has computed. " + effect +
 			" Plan again. If that plan does not show the risk, add the topic to keep, or the broker to cordoned."
 	default:
-		return "fail_on_risks stops this write, because the plan may not have shown its effect." + remedy + " " + r.howToAccept(f)
+		return "The provider stops this write, because the plan may not have shown its effect. " + effect + review
 	}
 }
 

@@ -36,6 +36,8 @@ type Managed struct {
 	WillBeDestroyed bool
 	// IsWritten: a resource has created or updated the object in this apply. For replicas, it has begun to.
 	IsWritten bool
+	// IsReset: the destroy of a resource has reset configs of the object in this apply.
+	IsReset bool
 	// AddedKeys are the configs that the platform has set on a topic that this process has created.
 	AddedKeys []string
 

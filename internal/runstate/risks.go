@@ -40,7 +40,7 @@ func (r *Run) riskSettings() riskcheck.Settings {
 	}
 }
 
-// Report returns findings as warnings, or as errors if fail_on_risks and accept_risks say so.
+// Report returns findings as warnings, or as errors if the policy says so.
 func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 	var diags diag.Diagnostics
 	for _, f := range findings {
@@ -48,7 +48,7 @@ func (r *Run) Report(findings ...risk.Finding) diag.Diagnostics {
 		case f.IsNote():
 			diags.AddWarning(f.Summary, f.Detail)
 		case r.Risks.Fails(f) && !r.Command.isCertainlyApply():
-			diags.Append(stop(f, "fail_on_risks stops this plan. "+r.howToAccept(f)+" Then plan again."+reachOfEntry(f)))
+			diags.Append(stop(f, r.howToAccept(f)))
 		case !f.Quiet:
 			diags.Append(r.warning(f))
 		}
@@ -60,7 +60,7 @@ func (r *Run) warning(f risk.Finding) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(f.Summary, f.Detail+"\n\n"+r.acceptedLine(f)+"Risk: "+f.ID())
 }
 
-// riskError is the error with which fail_on_risks stops a change.
+// riskError is the error with which a risk stops a change.
 type riskError struct{ diag.ErrorDiagnostic }
 
 // Equal lets diag.Diagnostics drop a repeated error.
@@ -85,25 +85,14 @@ func (r *Run) howToAccept(f risk.Finding) string {
 		place = "accept_risks. The provider block sets that attribute, so KAFKA_ACCEPT_RISKS is ignored."
 	}
 
-	remedy := fmt.Sprintf("To make the change anyway, add %s to %s", diagnostics.QuoteHCL(r.Risks.Proposal(f)), place)
-	return strings.Join(append(r.Risks.Lapsed(f), remedy), " ")
-}
-
-// reachOfEntry returns a paragraph if the entry for a finding also accepts the risks of other objects, or "".
-// riskcheck.UnnamedObjects has these objects.
-func reachOfEntry(f risk.Finding) string {
-	var covered string
-	switch f.Object {
-	case riskcheck.UnknownName:
-		covered = "every topic and broker that a new resource takes over"
-	case "quota/" + riskcheck.UnknownEntity().String():
-		covered = "every new kafka_quota"
-	case "deny/unknown", "first-acl/unknown":
-		covered = "every new kafka_acl"
-	default:
-		return ""
+	sentences := r.Risks.Lapsed(f)
+	if !f.StopsByDefault() {
+		sentences = append(sentences, fmt.Sprintf("The provider is configured to stop if it cannot check the risk %s.", f.Risk))
 	}
-	return "\n\nThat entry covers " + covered + ". The apply can then do this harm with only a warning."
+
+	remedy := fmt.Sprintf(`To make the change anyway, add %s to %s The apply needs the entry too. An entry can be a pattern, such as "*:dev-*".`,
+		diagnostics.QuoteHCL(r.Risks.Proposal(f)), place)
+	return strings.Join(append(sentences, remedy), " ")
 }
 
 // acceptedLine returns the line by which pipelines tell an accepted risk from others, or "".

@@ -220,9 +220,6 @@ func (r *Resource) checkRisks(ctx context.Context, before, after kafkaapi.ACL) d
 
 // recheck judges a new ACL, which changes the access to resources that exist.
 func (r *Resource) recheck(ctx context.Context, _, plan, former model) (result shared.Rechecked[model]) {
-	if !r.Run.RechecksCreates() {
-		return result
-	}
 	r.Run.ApplyFacts().Start.ACLs(ctx) // before any write changes them
 
 	added := plan.acl()

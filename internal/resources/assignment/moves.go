@@ -52,10 +52,7 @@ func (p *operation) movesOf(ctx context.Context, c comparison) *riskcheck.Moves 
 // noteUnknownMoves says that no check sees the moves of an update with an unknown value. The apply judges a create, but
 // not an update. No stored fact proves a harm, so this is a note.
 func (p *operation) noteUnknownMoves(ctx context.Context) {
-	isOfMoves := func(name risk.Name) bool {
-		return name == risk.Outage || name == risk.DataLoss || name == risk.UnreadDataLoss
-	}
-	if !p.hasReplicas() || !p.run.ChecksRisks() || !slices.ContainsFunc(p.run.Risks.FailOn, isOfMoves) || !p.Config.mayMove(*p.State) {
+	if !p.hasReplicas() || !p.run.ChecksRisks() || !p.Config.mayMove(*p.State) {
 		return
 	}
 

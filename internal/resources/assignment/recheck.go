@@ -13,7 +13,7 @@ import (
 
 // takesOver reports whether the apply has to judge its change: it is the create of a resource for a topic that was there before.
 func (a *applying) takesOver(ctx context.Context) bool {
-	return a.State == nil && !a.diags.HasError() && a.run.RechecksCreates() && !a.run.HasCreated(ctx, a.Topic)
+	return a.State == nil && !a.diags.HasError() && !a.run.HasCreated(ctx, a.Topic)
 }
 
 // recheck runs the risk checks of the plan on the change that a create is about to make. It records the moves of each

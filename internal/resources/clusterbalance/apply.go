@@ -179,7 +179,7 @@ func (a *applying) demotions(w *work) *work {
 }
 
 // obstacles returns the errors that a plan would have for the moves of a round. These can differ from the planned
-// ones, so fail_on_risks holds for them as well.
+// ones, so their risks stop the apply.
 func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
 	a.run.ApplyFacts().Expire() // earlier rounds have changed them
 	moves := w.movedPartitions(ctx)

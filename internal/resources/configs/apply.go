@@ -85,7 +85,7 @@ func (o *operation) afterError() Values {
 // create makes the declared configs the only ones that are set on the entity.
 func (o *operation) create(ctx context.Context) error {
 	existed := !o.isOfCreatedTopic(ctx)
-	current, err := o.awaitVisible(ctx, kafkaapi.DescribeConfigsOptions{Synonyms: existed && o.Run.RechecksCreates()})
+	current, err := o.awaitVisible(ctx, kafkaapi.DescribeConfigsOptions{Synonyms: existed})
 	if err == nil && existed {
 		current, err = o.recheckCreate(ctx, current)
 	}
@@ -213,10 +213,13 @@ func (o *operation) store(ctx context.Context, change configset.Change) error {
 	}
 	defer end()
 
-	if err := o.send(ctx, o.planned(change)); err != nil {
-		if kafkaapi.IsRejected(err) || errors.Is(err, errStopped) {
-			o.dropWrite()
-		}
+	err = o.send(ctx, o.planned(change))
+	if kafkaapi.IsRejected(err) || errors.Is(err, errStopped) {
+		o.dropWrite()
+	} else if o.doing == destroying { // after another error, Kafka may still make the write
+		o.Run.MarkReset(claimed(o.Entity))
+	}
+	if err != nil {
 		return err
 	}
 

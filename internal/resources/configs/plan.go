@@ -141,8 +141,8 @@ func (o *operation) handsOver(ctx context.Context, change configset.Change) bool
 	verdict := o.Run.PlanDestroy(claimed(o.Entity))
 	o.reportHandover(verdict)
 
-	// If Terraform had planned the destroy first, apply would reset the configs. fail_on_risks must not depend on that.
-	if verdict == runstate.Renamed && len(o.Run.Risks.FailOn) > 0 {
+	// If Terraform had planned the destroy first, apply would reset the configs. The verdict must not depend on that.
+	if verdict == runstate.Renamed {
 		o.diags.Append(o.Rules.Inspect(ctx, o.planned(change)).Errors()...)
 	}
 

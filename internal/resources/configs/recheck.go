@@ -45,12 +45,12 @@ func (o *operation) admitCreate(ctx context.Context, present kafkaapi.EntityConf
 	own, _ := ownConfigs(o.Entity, present.Configs)
 	change, _ := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 
-	write := pendingWrite{change: change, present: present, kind: runstate.Takeover}
-	if o.Run.RechecksCreates() {
-		write.unreviewed = change.Keys()
-	}
-	return o.admit(ctx, write)
+	return o.admit(ctx, pendingWrite{change: change, present: present, unreviewed: change.Keys(), kind: runstate.Takeover})
 }
+
+// followsReset reports whether this is a create after a destroy of the same apply has reset configs of the entity. A
+// stop would leave the entity without them.
+func (o *operation) followsReset() bool { return o.Creates && o.Run.Managed(claimed(o.Entity)).IsReset }
 
 // recheckChange judges the part of an update or a destroy that replaces other values than those of the state. It returns
 // the warnings for the time after the write.
@@ -169,17 +169,15 @@ func (o *operation) judge(ctx context.Context, w pendingWrite, earlier *riskchec
 	if len(w.unreviewed) == 0 {
 		return nil
 	}
-	if reset := earlier.ResetKeys(o.Entity); o.Creates && len(reset) > 0 {
-		o.Written = fmt.Sprintf("%s The destroy of the former resource has reset %s.", runstate.NothingWritten, display.AllNames(reset))
-	}
 
 	planned := o.planned(w.change.Only(w.unreviewed))
 	planned.Assumed, planned.Written, planned.Present = w.change.Only(without(w.change.Keys(), w.unreviewed)), earlier, &w.present
 	return o.Run.RecheckRisks(ctx, runstate.Write{
-		Kind:    w.kind,
-		Changes: o.Rules.Risks(ctx, planned),
-		Present: runstate.PresentValues(claimed(o.Entity), o.valueLines(planned.Change.Keys(), w.present)),
-		Effect:  o.Written,
+		Kind:     w.kind,
+		Changes:  o.Rules.Risks(ctx, planned),
+		Present:  runstate.PresentValues(claimed(o.Entity), o.valueLines(planned.Change.Keys(), w.present)),
+		Effect:   o.Written,
+		MustGoOn: o.followsReset(),
 	})
 }
 
@@ -198,9 +196,10 @@ func (o *operation) recheckMinimum(ctx context.Context, change configset.Change)
 	}
 
 	diags := o.Run.RecheckRisks(ctx, runstate.Write{
-		Kind:    runstate.Minimum,
-		Changes: []riskcheck.Change{riskcheck.MinimumWrite{Entity: o.Entity, Creates: o.Creates}},
-		Effect:  o.Written,
+		Kind:     runstate.Minimum,
+		Changes:  []riskcheck.Change{riskcheck.MinimumWrite{Entity: o.Entity}},
+		Effect:   o.Written,
+		MustGoOn: o.followsReset(),
 	})
 	o.diags.Append(diags...)
 	if diags.HasError() {

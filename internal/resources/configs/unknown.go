@@ -56,7 +56,7 @@ func (o *operation) inspectIncompleteCreate(ctx context.Context, change configse
 	o.inspectIncomplete(ctx, change)
 }
 
-// inspectOffline applies fail_on_risks to the changed configs of a topic in state while the provider's connection
+// inspectOffline reports the risks of the changed configs of a topic in state while the provider's connection
 // settings are unknown. Only their names count.
 func (o *operation) inspectOffline(ctx context.Context, changed []string) {
 	if o.Entity.Type == kafkaapi.EntityTopic {
@@ -88,7 +88,7 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 	return keys
 }
 
-// planUnknownEntity applies fail_on_risks to configs of a topic or a broker whose name is not known until the apply.
+// planUnknownEntity reports the risks of configs of a topic or a broker whose name is not known until the apply.
 func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
 	p.recordBrokerEdit(ctx, r, r.Config.desired().Keys())
 	diags := append(p.warnUnlistedResets(r.Config), p.WarnSlips(r, nil)...)

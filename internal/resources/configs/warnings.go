@@ -210,6 +210,5 @@ func (p *Part) warnUnlistedResets(config Values) diag.Diagnostics {
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Plan cannot list the configs that a create resets",
 		"A new resource resets all configs that are set on its object and that it does not declare. For this resource, and maybe for "+
 			"others, the object, the names of the configs or the connection is not known until the apply. If the object exists, "+
-			"a reset can delete records. The apply stops for that if fail_on_risks lists the risk, unless accept_risks has it "+
-			"for the topic or for (unknown). To review the resets, use values that are known at plan.")}
+			"a reset can delete records. The apply checks that before it writes. To review the resets, use values that are known at plan.")}
 }

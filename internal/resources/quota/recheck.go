@@ -28,7 +28,7 @@ func (r *Resource) recheck(ctx context.Context, _, plan, former model) (result s
 	case !former.Config.IsNull() && !r.Run.Managed(entityKey(former.target())).IsOwned():
 		result = r.recheckDrift(ctx, former, nil)
 	}
-	if !r.Run.RechecksCreates() || result.Diagnostics.HasError() {
+	if result.Diagnostics.HasError() {
 		return result
 	}
 

@@ -41,7 +41,7 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model, pr
 // protected principal is a risk.
 func (r *Resource) recheck(ctx context.Context, config, plan, former model) (result shared.Rechecked[model]) {
 	planned := plan.credential()
-	if !r.Run.RechecksCreates() || planned.User == "" || planned == former.credential() {
+	if planned.User == "" || planned == former.credential() {
 		return result
 	}
 

@@ -110,7 +110,7 @@ func (r *Resource) planCreate(
 ) (assignment.Fields, diag.Diagnostics) {
 	replaced, diags := shared.ReadPrivate[former](ctx, private, formerKey)
 	diags.Append(r.protect(replaced, path.Empty(), "This plan replaces the resource", keepResource)...)
-	if replaced.Name != "" && (len(r.run.Risks.FailOn) > 0 || !r.mayDelete(replaced)) {
+	if replaced.Name != "" {
 		// With -replace, only this call shows the replacement. Terraform drops its warnings unless it has an error.
 		diags.Append(r.reportDeletion(ctx, replaced, "This plan replaces the resource.")...)
 	}
