@@ -99,8 +99,9 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Optional:    true,
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(riskValidator)},
 				MarkdownDescription: "Risks that also stop a change if the provider cannot check them, for example because a permission is missing. " +
-					"Add `outage` and `lockout` to be stricter than the default. A risk that was found always stops, and so does a change " +
-					"that cannot be checked for `data_loss`, `unread_data_loss` or `key_order`. No value makes the provider less strict. " +
+					"Add `outage` and `lockout` to be stricter than the default. The other names, `data_loss`, `unread_data_loss`, `key_order`, " +
+					"`overwrite` and `exposure`, are valid and change nothing. A risk that was found always stops, and so does a change " +
+					"that may delete records or add partitions and cannot be checked. " +
 					"While `fail_on_risks` itself is unknown, it counts as all risks. Default: none. " +
 					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas.",
 			},

@@ -39,6 +39,8 @@ type cause struct {
 	// partitions are those that move to the one broker, if the cause is a move. Otherwise it leaves out arrivals.
 	partitions []int32
 	arrivals   Arrivals
+	// resetOf is the object whose reset shortens the retention, if one does.
+	resetOf resetObject
 }
 
 // LossByDeletion returns the loss of a whole topic. reason says in full sentences why the plan deletes it.
@@ -227,6 +229,9 @@ func (l Loss) recordFindings(records Records) []Finding {
 	findings := l.counted(records)
 	if l.hasUnknown() && len(findings) > 0 && !findings[0].IsNote() {
 		findings[0] = l.notChecked(findings[0].Risk, Reason{Text: l.whyUnknown})
+	}
+	if len(findings) == 0 || findings[0].IsNote() {
+		findings = l.withResets(records, findings)
 	}
 	if !records.GroupsNotRead.IsSet() {
 		return findings

@@ -15,7 +15,9 @@ func (c Inheritance) Loss() Loss {
 	loss := Loss{Topic: c.Topic, isTiered: configset.IsTrue(c.Own[remoteStorage]), whyUnknown: c.whyUnknown()}
 	for _, id := range c.brokerIDs() {
 		for _, found := range c.causesAt(id) {
-			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.repeats(found.Effect) && o.others == found.others })
+			i := slices.IndexFunc(loss.causes, func(o cause) bool {
+				return o.repeats(found.Effect) && o.others == found.others && o.resetOf == found.resetOf
+			})
 			if i < 0 {
 				i, loss.causes = len(loss.causes), append(loss.causes, found)
 			}
@@ -38,7 +40,10 @@ func (c Inheritance) causesAt(broker int32) []cause {
 
 	var causes []cause
 	for edits, effect := range added(c, broker, judge, Effect.isWithin) {
-		causes = append(causes, cause{Effect: effect, others: placesOf(edits[:len(edits)-1]), arrivals: c.Arrivals})
+		causes = append(causes, cause{
+			Effect: effect, others: placesOf(edits[:len(edits)-1]), arrivals: c.Arrivals,
+			resetOf: c.resetBehind(effect, edits, judge),
+		})
 	}
 	return causes
 }
@@ -87,7 +92,7 @@ func DefaultFindings(subject string, loss Loss, ofTopics []Finding) []Finding {
 
 // sortedLosses returns the risks of many topics, the worst first, and their notes by summary.
 func sortedLosses(ofTopics []Finding) (risks []Finding, noted map[string][]Finding) {
-	var unread, read, unchecked []Finding
+	var unread, read, resets, unchecked []Finding
 	noted = map[string][]Finding{}
 	for _, f := range ofTopics {
 		switch {
@@ -99,10 +104,13 @@ func sortedLosses(ofTopics []Finding) (risks []Finding, noted map[string][]Findi
 			unread = append(unread, f)
 		case f.Risk == DataLoss:
 			read = append(read, f)
+		case f.Risk == Overwrite:
+			resets = append(resets, f)
 		}
 	}
 
-	return append(withSharedSummary(slices.Concat(unread, read), "Records of more topics may be deleted"), unchecked...), noted
+	losses := withSharedSummary(slices.Concat(unread, read), "Records of more topics may be deleted")
+	return slices.Concat(losses, joinedResets(resets), unchecked), noted
 }
 
 // withSharedSummary gives the harms of topics after the first ones one summary, so that Terraform folds them.

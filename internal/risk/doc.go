@@ -9,11 +9,14 @@
 //	layers.go        the levels from which a topic inherits, and the edits of one plan that add up
 //	written.go       the earlier writes of an apply, with and without which a write must do a harm
 //	moves.go         a move as an edit that gives a partition the values of another broker; moveharms.go: its findings
-//	tieredmoves.go   the note about a move that can delete the oldest records of a tiered topic
+//	tieredmoves.go   a move that can delete the oldest records of a tiered topic
 //	wayout.go        the remedy for a harmful move
 //	configrules.go   the table of rules about configs
 //	retention.go     the rules about configs that delete records, and tiering.go those about tiered storage
 //	cleanup.go       changes of the way in which Kafka deletes, and the topics that hold state
+//	resets.go        overwrite: a reset that shortens a retention before any record is old enough
+//	overwrite.go     overwrite: configs and secrets that the user has not given up
+//	slips.go         a declared retention that is 0 or has the wrong unit, and a purge that stays
 //	returning.go     removed configs that the restart of a broker can bring back
 //	records.go       facts about records, and counts from them; unread.go: which of them groups have not read
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go at each of its brokers
@@ -35,7 +38,8 @@
 //	listeners.go     rules: listeners, and how clients log in
 //	quotas.go        rules: quotas, and quotatraffic.go those that the stored traffic exceeds
 //	acls.go          rules: ACLs that lock out Terraform or everyone; authorizer.go reads ACLs as Kafka does
-//	dialect.go       how versions of Kafka differ in that, and which hosts an ACL matches
+//	exposure.go      the last ACL of a topic or of the cluster
+//	dialect.go       how versions of Kafka differ in ACLs, and which hosts an ACL matches
 //	aclchanges.go    all changes of ACLs in a plan; access.go: which clients they take access from
 //	uses.go          rules: ACLs and credentials of running applications
 //	self.go          Terraform as a client, and its own credential

@@ -14,10 +14,15 @@ const (
 	Outage         Name = "outage"
 	Lockout        Name = "lockout"
 	KeyOrder       Name = "key_order"
+	// Overwrite is the loss of a value that the user has not given up, and Exposure is access for everyone.
+	Overwrite Name = "overwrite"
+	Exposure  Name = "exposure"
 )
 
 // Names returns all risks.
-func Names() []Name { return []Name{DataLoss, UnreadDataLoss, Outage, Lockout, KeyOrder} }
+func Names() []Name {
+	return []Name{DataLoss, UnreadDataLoss, Outage, Lockout, KeyOrder, Overwrite, Exposure}
+}
 
 // Finding is the result of a rule. Harm, Note and NotChecked make one.
 type Finding struct {
@@ -36,6 +41,8 @@ type Finding struct {
 
 	// stateNotRead is the State.NotRead of a note about one topic, for the note of a default that takes its place.
 	stateNotRead Reason
+	// reset is set in the Overwrite of one topic, for the finding of a default that takes its place.
+	reset *shorteningReset
 }
 
 // Harm returns a finding about a change that does harm now. The summary names the object, because Terraform
@@ -49,6 +56,9 @@ func Harm(name Name, object, summary, detail string) Finding {
 func Note(summary, detail string) Finding {
 	return Finding{Summary: summary, Detail: detail}
 }
+
+// WithoutRisk returns a note with the text of a harm, for a case in which that must not stop a change.
+func (f Finding) WithoutRisk() Finding { return Note(f.Summary, f.Detail) }
 
 // IsNote reports whether the finding is no risk.
 func (f Finding) IsNote() bool { return f.Risk == "" }

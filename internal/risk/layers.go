@@ -80,6 +80,8 @@ type Edit struct {
 	Broker        int32
 	Set           Values
 	Reset, Hidden []string
+	// Reported are those of the resets that the resource itself reports as Overwrite.
+	Reported []string
 	// Request is the request to plan a resource that made the edit.
 	Request string
 }

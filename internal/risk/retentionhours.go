@@ -115,13 +115,12 @@ func (c Inheritance) staticRetentions(brokers []int32) (longer, shorter []string
 func (c Inheritance) hoursFindings(change HoursChange, brokers ...int32) (findings []Finding) {
 	longer, shorter := c.staticRetentions(brokers)
 
-	switch loss := change.detail(longer, "deletes older ones"); {
-	case len(longer) == 0:
-	case change.IsCertain:
-		summary := fmt.Sprintf("Configs of %s can cut the retention", change.Title)
-		findings = append(findings, Harm(UnreadDataLoss, change.Object, summary, loss))
-	default:
-		findings = append(findings, Note("Kafka may cut the retention to 7 days", loss))
+	if len(longer) > 0 {
+		loss := change.detail(longer, "deletes older ones")
+		if !change.IsCertain {
+			loss += " If all brokers run 3.7.2 or 3.8.1, you can accept the risk."
+		}
+		findings = append(findings, Harm(UnreadDataLoss, change.Object, fmt.Sprintf("Configs of %s can cut the retention", change.Title), loss))
 	}
 
 	if len(shorter) > 0 {

@@ -3,11 +3,11 @@
 package risk
 
 import (
+	"fmt"
 	"math"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // TieredLimitKeys returns the configs that HasTieredLimit reads.
@@ -25,15 +25,19 @@ func (c Inheritance) HasTieredLimit(request string) bool {
 	})
 }
 
-// TieredMoves returns the note about topics with a tiered limit in which a new replica leads at once, or nothing without
-// such topics. It is no risk, because the loss depends on a race.
-func TieredMoves(topics []string) []Finding {
-	if len(topics) == 0 {
+// TieredMove judges a topic with a tiered limit in which new replicas lead at once. records are those of their partitions.
+func TieredMove(topic string, records Records) []Finding {
+	const harm = "Tiered storage and retention.bytes are set, and a new replica can become the leader right after its copy. " +
+		"It can then overestimate the size of its partition, and delete the oldest records (KAFKA-20732). " +
+		"It is safe after a minute as a follower, so keep a present replica first in each list, and change the order in a later apply. " +
+		`The guide "Tiered storage" has the steps.`
+
+	switch {
+	case records.NotRead.IsSet():
+		return []Finding{NotChecked(DataLoss, topic, fmt.Sprintf("whether a move deletes records of topic %q", topic), records.NotRead.With(harm))}
+	case records.Count() > 0:
+		return []Finding{Harm(DataLoss, topic, fmt.Sprintf("A move can delete the oldest records of topic %q", topic), harm)}
+	default:
 		return nil
 	}
-	return []Finding{Note("A move can delete the oldest records of "+display.TopicList(topics),
-		"Tiered storage and retention.bytes are set for: "+display.AllNames(topics)+". "+
-			"A new replica can become the leader right after its copy. It can then overestimate the size of its partition, "+
-			"and delete the oldest records (KAFKA-20732). It is safe after a minute as a follower. "+
-			`Before you apply, follow the guide "Tiered storage".`)}
 }

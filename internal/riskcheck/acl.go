@@ -100,7 +100,44 @@ func aclOutages(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 	}
 
 	slices.SortStableFunc(findings, func(a, b risk.Finding) int { return cmp.Compare(a.Object, b.Object) })
-	findings = slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() })
+	return a.fewer(f, slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() }))
+}
+
+// aclExposures reads the offsets only of topics that lose their last ACL, and none on a closed cluster.
+func aclExposures(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
+	facts, reason, apply := f.ACLs(ctx)
+	if !apply || reason.IsSet() { // aclLockouts reports the reason
+		return nil
+	}
+
+	removed := a.recorded.Removed
+	changes, unlock := f.aclChanges.lock()
+	mayOpen := facts.MayOpen(removed, changes)
+	unlock()
+	if !mayOpen {
+		return nil
+	}
+	if facts = f.ACLsWithDefault(ctx); facts.Unprotected == risk.Closed {
+		return nil
+	}
+
+	var topics []string
+	if removed.ResourceType == "Topic" {
+		topics, reason = f.topicsOf(ctx, []risk.ACL{removed})
+	}
+	changes, unlock = f.aclChanges.lock()
+	topics = facts.Opened(removed, topics, changes)
+	unlock()
+
+	used, unread := f.withPastRecords(ctx, topics)
+	changes, unlock = f.aclChanges.lock()
+	findings := facts.Exposures(removed, used, cmp.Or(reason, unread), changes)
+	unlock()
+	return a.fewer(f, findings)
+}
+
+// fewer returns the findings without those that an earlier change has reported, and shortens a long list.
+func (a *ACL) fewer(f *Facts, findings []risk.Finding) []risk.Finding {
 	if isOnePlan := f.settings.IsOnePlan; isOnePlan != nil && isOnePlan() {
 		changes, unlock := f.aclChanges.lock()
 		findings = changes.WithoutRepeated(a.recorded, findings)

@@ -76,7 +76,7 @@ func (c *BrokerConfigs) inheritanceWith(f *Facts, earlier earlierChanges) risk.I
 }
 
 // object returns the name of the entity in accept_risks.
-func (c *BrokerConfigs) object() string { return "broker/" + cmp.Or(c.Entity.Name, "default") }
+func (c *BrokerConfigs) object() string { return Object(c.Entity) }
 
 // of returns the change as one topic inherits it.
 func (c *BrokerConfigs) of(ctx context.Context, f *Facts, topic string, own risk.Values) risk.Inheritance {

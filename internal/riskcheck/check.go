@@ -103,7 +103,7 @@ func (c check) run(ctx context.Context, f *Facts, change Change) []risk.Finding 
 }
 
 // judgeEach judges all topics at the same time, so that they share their requests. The findings are in order of the names.
-func judgeEach[T risk.Values | risk.Moved](topics map[string]T, judge func(name string, topic T) []risk.Finding) []risk.Finding {
+func judgeEach[T risk.Values | risk.Moved | []risk.Move](topics map[string]T, judge func(name string, topic T) []risk.Finding) []risk.Finding {
 	findings := make([][]risk.Finding, len(topics))
 
 	var judging sync.WaitGroup

@@ -8,6 +8,7 @@ var checks = []check{
 	{"the lockouts by an ACL", on(aclLockouts), fails},
 	{"the gap between a deleted ACL and a new one", on(aclGaps), notes},
 	{"the applications that need an ACL", on(aclOutages), fails},
+	{"the last ACL of a topic or the cluster", on(aclExposures), notes},
 
 	// TopicConfigs
 	{"the records that a topic's configs delete", on(topicLoss), fails},
@@ -37,7 +38,7 @@ var checks = []check{
 	// Moves, and TopicConfigs and BrokerConfigs together with the moves of other resources
 	{"the records that the new broker of a partition deletes", on(movedLoss), fails},
 	{"the limits of a new first replica", on(movedLimits), notes},
-	{"the new leader of a tiered partition", on(tieredLeaders), notes},
+	{"the new leader of a tiered partition", on(tieredLeaders), fails},
 
 	// Replicas, LastReplica, Growth, DownReplicas
 	{"the replicas in sync during a move", on(tooFewReplicas), fails},

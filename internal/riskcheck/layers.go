@@ -3,6 +3,7 @@
 package riskcheck
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -19,6 +20,8 @@ type Configs struct {
 	Entity kafkaapi.Entity
 	// Change may have the value risk.Unknown.
 	Change configset.Change
+	// Reported are the resets that the resource itself reports as risk.Overwrite.
+	Reported []string
 	// Assumed counts as made before Change, and is not judged. Only an apply has it.
 	Assumed configset.Change
 	// Written has the earlier writes of the apply. It is nil in a plan.
@@ -27,6 +30,20 @@ type Configs struct {
 	Hidden, Secrets []string
 	// Request tells this request to plan a resource from all others.
 	Request string
+}
+
+// Object returns the name of an entity in accept_risks.
+func Object(entity kafkaapi.Entity) string {
+	switch entity.Type {
+	case kafkaapi.EntityTopic:
+		return entity.Name
+	case kafkaapi.EntityGroup:
+		return "group/" + entity.Name
+	case kafkaapi.EntityClientMetrics:
+		return "client-metrics/" + entity.Name
+	default:
+		return "broker/" + cmp.Or(entity.Name, "default")
+	}
 }
 
 // concerns reports whether a rule about one of the risks runs for a changed config.
@@ -63,6 +80,10 @@ func (c Configs) edit() risk.Edit {
 	for _, name := range c.Hidden {
 		key, _ := layerKey(c.Entity, name)
 		edit.Hidden = append(edit.Hidden, key)
+	}
+	for _, name := range c.Reported {
+		key, _ := layerKey(c.Entity, name)
+		edit.Reported = append(edit.Reported, key)
 	}
 	return edit
 }

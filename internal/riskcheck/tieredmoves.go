@@ -11,13 +11,13 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
-// tieredLeaders returns one note that names the tiered topics with a retention.bytes in which a new replica
-// leads at once. It leaves out a topic that cannot be read, and returns nothing in an apply, which shows no notes.
+// tieredLeaders judges the tiered topics with a retention.bytes in which a new replica leads at once. It leaves out a
+// topic whose configs cannot be read.
 //
 // It reads the topics itself, because MovedTopics leaves out the moves between equal brokers. That reader has
 // asked the brokers already.
 func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
-	if m.written != nil || !f.kafka.OverestimatesTieredLogs() {
+	if !f.kafka.OverestimatesTieredLogs() {
 		return nil
 	}
 
@@ -27,7 +27,7 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 		entities = append(entities, kafkaapi.Topic(topic))
 	}
 
-	var limited []string
+	limited := map[string][]risk.Move{}
 	options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.TieredLimitKeys()}
 	for _, described := range f.kafka.DescribeConfigs(ctx, entities, options) {
 		if described.Err != nil {
@@ -41,8 +41,15 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 			topic.Brokers[move.To] = completed(f.sharedLayers(ctx, described.Entity, move.To).Layers, base)
 		}
 		if topic.HasTieredLimit(moves[name][0].Request) {
-			limited = append(limited, name)
+			limited[name] = moves[name]
 		}
 	}
-	return risk.TieredMoves(limited)
+
+	return judgeEach(limited, func(name string, moves []risk.Move) []risk.Finding {
+		var partitions []int32
+		for _, move := range moves {
+			partitions = append(partitions, move.Partition)
+		}
+		return risk.TieredMove(name, f.Records(ctx, name, partitions...))
+	})
 }

@@ -82,6 +82,9 @@ func oneOwnerRemedy(key Key) string {
 	return remedy
 }
 
+// BeginRefresh records that a resource has an object in state, so that the plans of others need not wait for its refresh.
+func (r *Run) BeginRefresh(key Key) { r.change(key, func(m *Managed) { m.isRefreshing = true }) }
+
 // CheckRefreshed records that a refreshed resource has an object in state. It returns an error if another
 // resource of its type has the object as well. Terraform refreshes each resource once in a plan, so a second
 // call is another resource.

@@ -20,6 +20,8 @@ import (
 type Write struct {
 	Kind    WriteKind
 	Changes []riskcheck.Change
+	// Findings are those of rules that need only what the resource knows.
+	Findings []risk.Finding
 	// Present shows the values that the write replaces, and may be empty.
 	Present string
 	// Effect says in a sentence what the resource has written before. Default: nothing.
@@ -54,6 +56,10 @@ func (k WriteKind) showsAccepted() bool { return k == Drift || k == Untracked ||
 
 // RecheckRisks is the check right before a write. After an error, the resource must not make it.
 func (r *Run) RecheckRisks(ctx context.Context, w Write) (diags diag.Diagnostics) {
+	for _, f := range w.Findings {
+		diags.Append(r.verdict(w, f))
+	}
+
 	facts := r.ApplyFacts().Start
 	if w.Kind != AccessTakeover {
 		facts = r.ApplyFacts().Recent()

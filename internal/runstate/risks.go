@@ -28,6 +28,14 @@ func (r *Run) CheckRisks(ctx context.Context, change riskcheck.Change) diag.Diag
 	return r.Report(riskcheck.Check(ctx, r.Plan().facts.Value(r.newFacts), change)...)
 }
 
+// ReportInPlan is CheckRisks for the findings of a rule that needs only what the resource knows.
+func (r *Run) ReportInPlan(findings ...risk.Finding) diag.Diagnostics {
+	if r.Command.isCertainlyApply() {
+		return nil
+	}
+	return r.Report(findings...)
+}
+
 func (r *Run) newFacts() *riskcheck.Facts { return riskcheck.NewFacts(r.Kafka, r.riskSettings()) }
 
 func (r *Run) riskSettings() riskcheck.Settings {
@@ -61,13 +69,25 @@ func (r *Run) warning(f risk.Finding) diag.Diagnostic {
 }
 
 // riskError is the error with which a risk stops a change.
-type riskError struct{ diag.ErrorDiagnostic }
+type riskError struct {
+	diag.ErrorDiagnostic
+	id string
+}
 
 // Equal lets diag.Diagnostics drop a repeated error.
 func (e riskError) Equal(other diag.Diagnostic) bool { return diag.Diagnostic(e) == other }
 
 func stop(f risk.Finding, remedy string) diag.Diagnostic {
-	return riskError{diag.NewErrorDiagnostic(f.Summary, f.Detail+"\n\n"+remedy+"\n\nRisk: "+f.ID())}
+	return riskError{diag.NewErrorDiagnostic(f.Summary, f.Detail+"\n\n"+remedy+"\n\nRisk: "+f.ID()), f.ID()}
+}
+
+// StopsForLoss reports whether there is an error about lost records of an object. Its entry also accepts data_loss.
+func StopsForLoss(diags diag.Diagnostics, object string) bool {
+	read, unread := risk.Finding{Risk: risk.DataLoss, Object: object}, risk.Finding{Risk: risk.UnreadDataLoss, Object: object}
+	return slices.ContainsFunc(diags, func(d diag.Diagnostic) bool {
+		stopped, _ := d.(riskError)
+		return stopped.id == read.ID() || stopped.id == unread.ID()
+	})
 }
 
 // IsInvalid reports whether there is an error other than a risk. After a risk, a resource goes on with its checks, so

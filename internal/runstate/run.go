@@ -120,7 +120,7 @@ func (r *Run) WarnInPlan(summary, detail string) diag.Diagnostics {
 // WarnMissingTopic warns that the topic of a new resource does not exist, unless an earlier resource of the plan creates
 // it. The summary has no name, so that Terraform folds many into one.
 func (r *Run) WarnMissingTopic(name string) diag.Diagnostics {
-	if r.Plan().Topics.creates(name) {
+	if r.Plan().Topics.Creates(name) {
 		return nil
 	}
 	return r.WarnInPlan("Topic does not exist", fmt.Sprintf("The topic %q does not exist, so the apply fails unless something creates it first. "+

@@ -85,7 +85,8 @@ func (p *PlannedTopics) Create(name, compared string) (first string) {
 	return p.newNames[compared]
 }
 
-func (p *PlannedTopics) creates(name string) bool {
+// Creates reports whether a kafka_topic that was planned earlier creates the topic.
+func (p *PlannedTopics) Creates(name string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 

@@ -17,10 +17,9 @@ import (
 // hasRules reports whether any rule concerns a change. On old brokers, one concerns each default for topics.
 func (r rules) hasRules(planned configs.Planned) bool {
 	mayForget, _ := r.Run.Kafka.ForgetsTopicConfigs()
-	mayDrop, certainlyDrops := r.Run.Kafka.DropsRetentionHours()
-	judgesHours := certainlyDrops || mayDrop && planned.Written == nil // an apply shows no notes
+	mayDrop, _ := r.Run.Kafka.DropsRetentionHours()
 
-	return mayForget || riskcheck.HasBrokerRules(planned.Change) || judgesHours && len(risk.TopicDefaults(planned.Change.Keys())) > 0
+	return mayForget || riskcheck.HasBrokerRules(planned.Change) || mayDrop && len(risk.TopicDefaults(planned.Change.Keys())) > 0
 }
 
 // Risks returns the change that Inspect checks.

@@ -3,6 +3,7 @@
 package brokerconfig
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -49,6 +50,44 @@ func (s step) isTooLarge() bool { return s.to < s.from/2 || s.to > 2*s.from }
 
 // allowed returns the counts that Kafka accepts in place of to: "4 to 16".
 func (s step) allowed() string { return fmt.Sprintf("%d to %d", max(1, s.from/2), 2*s.from) }
+
+// Problems returns the thread counts that a broker cannot reach in one step. It leaves a count of the cluster default to
+// a broker whose own count the plan changes too.
+func (r rules) Problems(ctx context.Context, planned configs.Planned) (problems []configset.Problem) {
+	counts := slices.DeleteFunc(planned.Change.Keys(), func(key string) bool { return !isThreadCount(key) })
+	if len(counts) == 0 {
+		return nil
+	}
+
+	brokers, _ := r.describe(ctx, planned.Entity) // Inspect reports the error
+	for _, key := range counts {
+		isEdited := func(e runstate.BrokerEdit) bool { return e.AnyKey || slices.Contains(e.Keys, key) }
+		for _, broker := range brokers.concernedBy(planned) {
+			isUndecided := planned.Entity != broker.Entity && slices.ContainsFunc(r.Run.BrokerEdits(broker.Entity), isEdited)
+			if s := broker.threadStep(key); s.isTooLarge() && !isUndecided {
+				reason := fmt.Sprintf("%s can be halved or doubled at most at a time", key)
+				if !slices.Contains(planned.Hidden, key) {
+					reason += fmt.Sprintf(": on %s from %d to any of %s", broker.Entity, s.from, s.allowed())
+				}
+				problems = append(problems, configset.Problem{Key: key, Reason: reason, Certain: true})
+				break
+			}
+		}
+	}
+	return problems
+}
+
+// threadStep returns the step from the threads that the broker runs to the planned count. It is empty if the change
+// does not reach the broker.
+func (b plannedBroker) threadStep(key string) step {
+	was, will := b.inherited(b.was, key), b.inherited(b.will, key)
+	if was == will {
+		return step{}
+	}
+
+	running, _ := kafkaapi.FindConfig(b.Configs, key) // it differs from a stored count that the broker has rejected
+	return stepOf(cmp.Or(running.Value, was), will)
+}
 
 // Hint names the thread counts that the broker would accept instead of a rejected one, or the config in milliseconds
 // for each time in another unit.

@@ -86,8 +86,12 @@ func (o *operation) afterError() Values {
 func (o *operation) create(ctx context.Context) error {
 	existed := !o.isOfCreatedTopic(ctx)
 	current, err := o.awaitVisible(ctx, kafkaapi.DescribeConfigsOptions{Synonyms: existed})
-	if err == nil && existed {
+	switch {
+	case err != nil:
+	case existed:
 		current, err = o.recheckCreate(ctx, current)
+	case !o.NewTopic:
+		o.noteResetsOfNewTopic(current)
 	}
 	if err != nil {
 		return err
@@ -107,8 +111,7 @@ func (o *operation) createChange(current []kafkaapi.Config) configset.Change {
 		return o.newTopicChange(current)
 	}
 
-	change, undeclared := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
-	o.warnUndeclared(undeclared)
+	change, _ := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 	return change
 }
 

@@ -247,6 +247,11 @@ func elementsKnown(m types.Map) bool {
 	return !m.IsUnknown() && !slices.ContainsFunc(slices.Collect(maps.Values(m.Elements())), attr.Value.IsUnknown)
 }
 
+func isNullElement(m types.Map, key string) bool {
+	element, exists := m.Elements()[key]
+	return exists && element.IsNull()
+}
+
 // elements gives a map's elements: nil for a null map, nil elements for null ones, empty text for
 // unknown ones.
 func elements(m types.Map) map[string]*string {

@@ -69,6 +69,30 @@ func (o *operation) checkUnvalidated(ctx context.Context, u Unvalidated) {
 	o.warnNotValidated(u, scope)
 }
 
+// mayLogSecrets reports whether a broker must not validate a change, and reports the problems that are the reason. A
+// broker that rejects a change writes all dynamic configs of the entity to its log, also hidden values (since Kafka 3.2).
+func (o *operation) mayLogSecrets(ctx context.Context, planned Planned) bool {
+	if o.Entity.Type != kafkaapi.EntityBroker || !o.Run.ValidatesPlanOf(o.Entity) {
+		return false
+	}
+	if o.diags.HasError() { // a change that loses a secret, which brokers often reject
+		return true
+	}
+
+	isHidden := func(c kafkaapi.Config) bool { return c.Sensitive && o.Entity.Own(c) }
+	hasSecrets := len(planned.Secrets) > 0 || slices.ContainsFunc(o.describe(ctx).Configs, isHidden)
+	if !hasSecrets || !o.Run.Kafka.Abilities().RejectsLikeKafka {
+		return false
+	}
+
+	problems, _ := o.findProblems(ctx, planned.Change.Set)
+	problems = append(problems, o.Rules.Problems(ctx, planned)...)
+	for _, problem := range problems {
+		o.reportProblem(ctx, problem)
+	}
+	return len(problems) > 0
+}
+
 // findProblems returns the configs that contradict the descriptions of brokers, and the words for its checks.
 func (o *operation) findProblems(ctx context.Context, set map[string]string) (problems []configset.Problem, checked []string) {
 	if len(set) == 0 {

@@ -6,11 +6,12 @@
 //	part.go           Part, and Rules: the differences between topics, brokers and others
 //	attributes.go     the attributes, their schema and validation
 //	plan.go           the planned change, and its validation by brokers
-//	warnings.go       names the values that a change resets or overwrites
+//	overwrites.go     finds the resets and the empty secrets that the user may not intend
+//	warnings.go       names the other values that a change resets or overwrites
 //	unmanaged.go      names the configs that an update or a replacement leaves in effect
-//	slips.go          warns about a retention that is 0 or may have the wrong unit, and an empty cleanup policy
+//	slips.go          reports a retention that is 0 or may have the wrong unit, and an empty cleanup policy
 //	standin.go        validates a topic under another name, for a principal that may not write
-//	described.go      checks a change that brokers did not validate against their descriptions
+//	described.go      checks a change that brokers did not or must not validate against their descriptions
 //	apply.go          writes the change
 //	recheck.go        judges a write whose effect the plan may not have shown
 //	wait.go           waits until all live brokers report it

@@ -80,6 +80,9 @@ type Rules interface {
 	// Risks describes a write of an apply to the risk checks. It returns nothing if no check concerns it.
 	Risks(ctx context.Context, planned Planned) []riskcheck.Change
 
+	// Problems returns what brokers certainly reject in a planned change, besides wrong names and types.
+	Problems(ctx context.Context, planned Planned) []configset.Problem
+
 	// ValidatePlan has brokers validate a planned change without storing it, and warns if they cannot. The error
 	// is *kafkaapi.HiddenValuesError if brokers want a complete set and not all of it is known.
 	ValidatePlan(ctx context.Context, planned Planned) (diag.Diagnostics, error)
@@ -116,6 +119,9 @@ func (Defaults) Inspect(context.Context, Planned) diag.Diagnostics { return nil 
 
 // Risks returns none.
 func (Defaults) Risks(context.Context, Planned) []riskcheck.Change { return nil }
+
+// Problems returns none.
+func (Defaults) Problems(context.Context, Planned) []configset.Problem { return nil }
 
 // ValidatePlan sends the request of the apply with validate_only.
 func (d Defaults) ValidatePlan(ctx context.Context, planned Planned) (diag.Diagnostics, error) {
@@ -162,6 +168,8 @@ type Planned struct {
 	Declared configset.Desired
 	// Plain are the keys of the change that come from the config attribute, sorted.
 	Plain []string
+	// Reported are the resets that the resource itself reports as the risk overwrite.
+	Reported []string
 	// Secrets are the declared values that must not be shown.
 	Secrets []string
 	// Hidden are the keys whose values must not be shown, neither the old nor the new one: those
@@ -212,6 +220,8 @@ type operation struct {
 	unmanaged  configset.Unmanaged
 	// ignoredSecrets are the keys of an ignored write-only map that stay as they are.
 	ignoredSecrets []string
+	// reported are the resets that overwritesOfUpdate reports as a risk.
+	reported []string
 	// resets are the keys that the validated or written change resets.
 	resets []string
 	// current has the configs of the entity once a plan has read them.

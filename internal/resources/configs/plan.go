@@ -41,7 +41,7 @@ func (p *Part) PlanCreate(ctx context.Context, r Request) (Values, diag.Diagnost
 	if o.current != nil {
 		present = o.current.OwnValues()
 	}
-	o.diags.Append(p.WarnSlips(r, present)...)
+	o.diags.Append(p.CheckSlips(r, present, o.diags)...)
 	return plannedValues(r.Config), o.diags
 }
 
@@ -51,7 +51,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned := plannedValues(r.Config)
 	if !p.manages(r.Config) {
 		planned.Config = r.State.Config
-		return planned, p.warnNoLongerDeclared(ctx, r)
+		return planned, p.checkNoLongerDeclared(ctx, r)
 	}
 	o := p.begin(ctx, r, updating, true)
 	o.claim()
@@ -63,23 +63,29 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
 
 	change := o.updateChange()
-	o.warnOfUpdate(change)
+	o.reportOverwrites(change)
+	o.warnWrittenSecrets(change)
 	if r.Config.namesKnown() {
 		o.warnUnmanaged(planned)
 	}
-	o.diags.Append(p.WarnSlips(r, o.prior.Values())...)
+	o.checkUpdate(ctx, change)
+	o.diags.Append(p.CheckSlips(r, o.prior.Values(), o.diags)...)
+	return planned, o.diags
+}
+
+// checkUpdate reports the risks of an update, and has the brokers validate it.
+func (o *operation) checkUpdate(ctx context.Context, change configset.Change) {
 	if o.Run.Kafka == nil {
-		o.inspectOffline(ctx, append(change.Keys(), r.Config.unknownKeys(o.Entity)...))
+		o.inspectOffline(ctx, append(change.Keys(), o.Config.unknownKeys(o.Entity)...))
 	}
-	if !r.Config.wholeKnown() {
+	if !o.Config.wholeKnown() {
 		o.inspectIncomplete(ctx, change)
-		return planned, o.diags
+		return
 	}
-	o.warnNotResettable(r.Config.desired())
+	o.warnNotResettable(o.Config.desired())
 	if o.check(ctx, change) {
 		o.checkDropped(ctx, change)
 	}
-	return planned, o.diags
 }
 
 // PlanDestroy warns about the effects of a destroy and has the brokers validate it.
@@ -207,7 +213,7 @@ func (o *operation) readBeforeCreate(ctx context.Context) kafkaapi.EntityConfigs
 	return o.Run.Kafka.ConfirmMissing(ctx, o.Run.Kafka.PrefetchedConfigs(ctx, o.Entity, opts), opts)
 }
 
-// checkCreate warns about the configs that a create resets or overwrites, and has the brokers validate it.
+// checkCreate reports the configs that a create resets or overwrites, and has the brokers validate it.
 func (o *operation) checkCreate(ctx context.Context) {
 	var current kafkaapi.EntityConfigs
 	if o.Run.Kafka != nil && (o.Config.namesKnown() || o.Run.ChecksRisks()) {
@@ -216,7 +222,10 @@ func (o *operation) checkCreate(ctx context.Context) {
 	}
 	own, _ := ownConfigs(o.Entity, current.Configs)
 	change, undeclared := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
-	o.warnEmptySecrets(change)
+	if !o.Config.namesKnown() {
+		undeclared = nil // the apply finds them
+	}
+	o.diags.Append(o.Run.ReportInPlan(o.overwritesOfCreate(change, undeclared)...)...)
 
 	switch {
 	case o.Run.Kafka == nil:
@@ -231,7 +240,6 @@ func (o *operation) checkCreate(ctx context.Context) {
 	case current.Err != nil:
 		o.fail(ctx, current.Err)
 	default:
-		o.warnUndeclared(undeclared)
 		o.warnOverwritten(change, own)
 		if !o.Config.wholeKnown() {
 			o.inspectIncomplete(ctx, change)
@@ -283,8 +291,8 @@ func (o *operation) check(ctx context.Context, change configset.Change) bool {
 	// Any change of a topic is safe to validate, so only other entities wait for the inspection.
 	if o.Entity.Type != kafkaapi.EntityTopic {
 		inspection.Wait()
-		if inspected.HasError() {
-			o.diags.Append(inspected...)
+		o.diags.Append(inspected...)
+		if inspected.HasError() || o.mayLogSecrets(ctx, planned) {
 			return false
 		}
 	}
@@ -336,8 +344,13 @@ func (p *Part) recordBrokerEdit(ctx context.Context, r Request, keys []string) {
 func (o *operation) planned(change configset.Change) Planned {
 	declared := o.Config.desired()
 	isNotPlain := func(key string) bool { _, ok := declared.Config[key]; return !ok }
+
+	reported := o.reported
+	if o.doing == creating {
+		reported = change.Delete
+	}
 	return Planned{
-		Entity: o.Entity, Change: change, Declared: declared, Plain: slices.DeleteFunc(change.Keys(), isNotPlain),
+		Entity: o.Entity, Change: change, Declared: declared, Plain: slices.DeleteFunc(change.Keys(), isNotPlain), Reported: reported,
 		Secrets: o.Config.secrets(), Hidden: hiddenKeys(o.Config, o.State),
 		Validation: o.Run.PlanValidation, Replicas: o.Replicas, Destroys: o.doing == destroying,
 		ReloadStores: o.ReloadStores && o.doing == updating,

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -43,9 +44,25 @@ func (o *operation) recheckCreate(ctx context.Context, present kafkaapi.EntityCo
 
 func (o *operation) admitCreate(ctx context.Context, present kafkaapi.EntityConfigs) (diag.Diagnostics, error) {
 	own, _ := ownConfigs(o.Entity, present.Configs)
-	change, _ := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
+	change, undeclared := configset.ForCreate(own, o.Config.desired(), o.unmanaged)
 
-	return o.admit(ctx, pendingWrite{change: change, present: present, unreviewed: change.Keys(), kind: runstate.Takeover})
+	return o.admit(ctx, pendingWrite{
+		change: change, present: present, unreviewed: change.Keys(), kind: runstate.Takeover,
+		overwrites: o.recheckOverwrites(ctx, o.overwritesOfCreate(change, undeclared)),
+	})
+}
+
+// noteResetsOfNewTopic names what a create loses on a topic that another resource of this apply has created.
+func (o *operation) noteResetsOfNewTopic(present kafkaapi.EntityConfigs) {
+	own, _ := ownConfigs(o.Entity, present.Configs)
+	for _, finding := range o.overwritesOfCreate(configset.ForCreate(own, o.Config.desired(), o.unmanaged)) {
+		o.diags.Append(o.Run.Report(finding.WithoutRisk())...)
+	}
+}
+
+// recheckOverwrites judges the values that a write loses. The apply cannot know whether its plan has seen them.
+func (o *operation) recheckOverwrites(ctx context.Context, findings []risk.Finding) diag.Diagnostics {
+	return o.Run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Untracked, Findings: findings, Effect: o.Written, MustGoOn: o.followsReset()})
 }
 
 // followsReset reports whether this is a create after a destroy of the same apply has reset configs of the entity. A
@@ -59,6 +76,12 @@ func (o *operation) followsReset() bool { return o.Creates && o.Run.Managed(clai
 func (o *operation) recheckChange(ctx context.Context, change configset.Change) (afterWrite diag.Diagnostics, err error) {
 	if o.isOfCreatedTopic(ctx) {
 		return nil, nil
+	}
+
+	if o.doing == updating {
+		if o.diags.Append(o.recheckOverwrites(ctx, o.overwritesOfUpdate(change))...); o.diags.HasError() {
+			return nil, errStopped
+		}
 	}
 
 	var checking sync.WaitGroup
@@ -120,7 +143,15 @@ func (o *operation) unreviewed(change configset.Change, present kafkaapi.EntityC
 		seen = o.Refreshed.state()
 		seen.DeclaredKeys = o.prior.DeclaredKeys
 	}
-	return configset.Unreviewed(change.Only(without(change.Keys(), throttles)), seen, own, o.unmanagedInState())
+	drifted, untracked = configset.Unreviewed(change.Only(without(change.Keys(), throttles)), seen, own, o.unmanagedInState())
+
+	// A null element may have been unknown, and then the plan has not shown the reset of a retention.
+	for _, key := range without(change.Delete, slices.Concat(drifted, untracked)) {
+		if o.doing == updating && isNullElement(o.Config.Config, key) && risk.Concerns(risk.DataLoss, []string{key}) {
+			untracked = append(untracked, key)
+		}
+	}
+	return drifted, untracked
 }
 
 // unmanagedInState returns the keys that a refresh leaves out of the state.
@@ -137,18 +168,19 @@ type pendingWrite struct {
 	// unreviewed are the keys to judge, and kind says why. The rest of the change counts as made.
 	unreviewed []string
 	kind       runstate.WriteKind
+	// overwrites has the result of recheckOverwrites, which can stop the write too.
+	overwrites diag.Diagnostics
 }
 
 // admit judges a write, and records it for the checks of later ones. Unless it returns an error, call write next.
 func (o *operation) admit(ctx context.Context, w pendingWrite) (diags diag.Diagnostics, err error) {
-	if w.change.Empty() || !hasRisks(o.Entity) {
-		return nil, nil
+	diags = w.overwrites
+	if !w.change.Empty() && hasRisks(o.Entity) {
+		err = o.Run.ApplyFacts().BeginWrite(ctx, o.planned(w.change).Risks(ctx), o.replaced(w.present), func(earlier *riskcheck.Written) bool {
+			diags.Append(o.judge(ctx, w, earlier)...)
+			return !diags.HasError()
+		})
 	}
-
-	err = o.Run.ApplyFacts().BeginWrite(ctx, o.planned(w.change).Risks(ctx), o.replaced(w.present), func(earlier *riskcheck.Written) bool {
-		diags = o.judge(ctx, w, earlier)
-		return !diags.HasError()
-	})
 	if diags.HasError() {
 		return diags, errStopped
 	}

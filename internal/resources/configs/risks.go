@@ -18,13 +18,14 @@ import (
 // Risks returns the change as the risk checks need it.
 func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
 	return riskcheck.Configs{
-		Entity:  p.Entity,
-		Change:  p.Change,
-		Assumed: p.Assumed,
-		Written: p.Written,
-		Hidden:  p.Hidden,
-		Secrets: p.Secrets,
-		Request: runstate.PlanToken(ctx),
+		Entity:   p.Entity,
+		Change:   p.Change,
+		Reported: p.Reported,
+		Assumed:  p.Assumed,
+		Written:  p.Written,
+		Hidden:   p.Hidden,
+		Secrets:  p.Secrets,
+		Request:  runstate.PlanToken(ctx),
 	}
 }
 

@@ -4,52 +4,35 @@ package configs
 
 import (
 	"fmt"
-	"slices"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
-// WarnSlips warns if config changes the retention or the cleanup policy to a value that Kafka accepts, and that is
-// seldom meant. present has the values that the entity is known to have.
-func (p *Part) WarnSlips(r Request, present map[string]string) diag.Diagnostics {
-	return slices.Concat(p.warnRetentionUnit(r, present), p.warnZeroRetention(r, present), p.warnEmptyPolicy(r, present))
-}
-
-// warnRetentionUnit warns of a number that looks like days, hours or seconds. The warning leaves out the value, because
-// Terraform may hide it.
-func (p *Part) warnRetentionUnit(r Request, present map[string]string) diag.Diagnostics {
-	key := keyAt(r.Entity, "retention.ms")
-	was, _ := configset.Integer(present[key])
-	ms, _ := configset.Integer(r.Config.desired().Config[key])
-	if ms == was || ms <= 0 || ms >= time.Hour.Milliseconds() || ms%time.Minute.Milliseconds() == 0 {
-		return nil
+// CheckSlips reports a retention or a cleanup policy that Kafka accepts, and that is seldom meant. present has the values
+// that the entity is known to have. found has the results of the other checks, so that one loss has one error.
+func (p *Part) CheckSlips(r Request, present map[string]string, found diag.Diagnostics) diag.Diagnostics {
+	declared := risk.Declared{
+		Configured: risk.Configured{Object: riskcheck.Object(r.Entity), Title: plannedObject(r.Entity)},
+		OfBroker:   r.Entity.Type != kafkaapi.EntityTopic,
+		Values:     r.Config.desired().Config,
+		Present:    present,
 	}
 
-	return p.Run.WarnInPlan("Retention may have the wrong unit", fmt.Sprintf("The planned %s of %s is less than an hour, because its unit is "+
-		"milliseconds. Kafka can delete records soon after they are written. If you meant days, hours or seconds, convert the value to milliseconds.",
-		key, plannedObject(r.Entity)))
-}
-
-// warnZeroRetention warns of 0, which means no limit in other tools. One warning names both configs, because Terraform
-// shows only the first of those with the same summary.
-func (p *Part) warnZeroRetention(r Request, present map[string]string) diag.Diagnostics {
-	isZero := func(text string) bool { n, ok := configset.Integer(text); return ok && n == 0 }
-	planned := r.Config.desired().Config
-
-	keys := []string{keyAt(r.Entity, "retention.bytes"), keyAt(r.Entity, "retention.ms")}
-	keys = slices.DeleteFunc(keys, func(key string) bool { return !isZero(planned[key]) || isZero(present[key]) })
-	if len(keys) == 0 {
-		return nil
+	slips := declared.Slips()
+	if isUnnamed(r.Entity) || runstate.StopsForLoss(found, declared.Object) {
+		for i, slip := range slips {
+			slips[i] = slip.WithoutRisk()
+		}
 	}
-
-	return p.Run.WarnInPlan("Retention keeps no records", fmt.Sprintf("With the planned %s of %s, the cleanup policy delete removes "+
-		"records soon after they are written. If you meant no limit, write -1.", strings.Join(keys, " and "), plannedObject(r.Entity)))
+	return append(p.Run.ReportInPlan(slips...), p.warnEmptyPolicy(r, present)...)
 }
 
 // warnEmptyPolicy warns of an empty cleanup policy, which modules produce from an empty default or an empty cell of a table.
@@ -75,9 +58,14 @@ func keyAt(entity kafkaapi.Entity, topicKey string) string {
 	return configset.Counterpart(topicKey)
 }
 
+// isUnnamed reports whether the name of an entity is not known until the apply.
+func isUnnamed(entity kafkaapi.Entity) bool {
+	return entity.Name == "" && entity != kafkaapi.ClusterDefault()
+}
+
 // plannedObject returns the entity for a message, also if its name is unknown.
 func plannedObject(entity kafkaapi.Entity) string {
-	if entity.Name == "" && entity != kafkaapi.ClusterDefault() {
+	if isUnnamed(entity) {
 		return "this resource"
 	}
 	return entity.String()

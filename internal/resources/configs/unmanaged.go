@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // ofOtherTools returns those of the keys that are unmanaged, and that the state has not recorded as declared.
@@ -46,9 +47,9 @@ func (o *operation) warnKept(introduction string, kept []string) {
 		"%s: %s. The apply removes them only from the state, so they keep their values in Kafka%s.", introduction, display.AllNames(kept), exception))
 }
 
-// warnNoLongerDeclared names the configs that a topic without config declared before and still has, because the plan of a
+// checkNoLongerDeclared reports the configs that a topic without config declared before and still has, because the plan of a
 // reverted purge is empty. A * or an entry of the provider block does not say that such a value is meant to stay.
-func (p *Part) warnNoLongerDeclared(ctx context.Context, r Request) diag.Diagnostics {
+func (p *Part) checkNoLongerDeclared(ctx context.Context, r Request) diag.Diagnostics {
 	state := r.State.state()
 	remembered, diags := readPrivate(ctx, r.Private, state)
 	if diags.HasError() || r.Config.UnmanagedKeys.IsUnknown() { // the refresh reports a damaged private state
@@ -60,8 +61,5 @@ func (p *Part) warnNoLongerDeclared(ctx context.Context, r Request) diag.Diagnos
 	if len(names) == 0 {
 		return nil
 	}
-	return p.Run.WarnInPlan(fmt.Sprintf("Configs of %s are no longer declared, and stay in effect", r.Entity), fmt.Sprintf(
-		"The resource has no config attribute, so Terraform does not reset the configs that it declared before: %s.\n\n"+
-			"If they are to stay, or if another resource manages them, name them in unmanaged_keys for only this instance. "+
-			"To reset all configs of the topic instead, set config = {} for only this instance, and read the plan before you apply.", display.AllNames(names)))
+	return p.Run.ReportInPlan(risk.Declared{Configured: configured(r.Entity), Values: state.Values()}.NoLongerDeclared(names))
 }

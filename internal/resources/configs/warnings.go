@@ -15,85 +15,13 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
-const cannotReadBack = "A hidden value cannot be read back, so you can restore it only from your own copy."
-
-// warnOfUpdate names the values that an update loses without a sign in its diff. It does not guess at unknown values,
-// because Terraform plans again in the apply and shows these warnings then.
-func (o *operation) warnOfUpdate(change configset.Change) {
-	resets := o.knownResets(change)
-	undeclared, listed := without(resets, o.remembered.Declared), o.matchedByEntry(resets)
-	if o.Config.namesKnown() {
-		o.warnUndeclared(o.undeclaredOfUpdate(undeclared))
-	}
-	o.warnResetDespiteEntry(listed)
-	o.warnResetSecrets(without(resets, slices.Concat(undeclared, listed)))
-	o.warnWrittenSecrets(change)
-}
-
-// warnWrittenSecrets names the hidden values that a change overwrites although they were never declared, and empty secrets.
+// warnWrittenSecrets names the hidden values that a change overwrites although they were never declared.
 func (o *operation) warnWrittenSecrets(change configset.Change) {
 	neverDeclared := map[string]configset.Entry{}
 	for _, key := range without(o.prior.SensitiveKeys, o.remembered.Declared) {
 		neverDeclared[key] = configset.Entry{Name: key, Hidden: true}
 	}
 	o.warnOverwritten(change, neverDeclared)
-	o.warnEmptySecrets(change)
-}
-
-// knownResets returns the resets of an update, without those that an unknown or ignored map may prevent.
-func (o *operation) knownResets(change configset.Change) []string {
-	switch {
-	case !o.Config.mapsKnown():
-		return nil
-	case o.Config.ignoresWriteOnly(): // ignoredSecrets lacks its keys while a value is unknown
-		return without(change.Delete, without(o.prior.SensitiveKeys, o.State.sensitiveNames()))
-	}
-	return change.Delete
-}
-
-// undeclaredOfUpdate returns those resets of undeclared configs that need more than a line in the diff: all after an
-// import, and those of hidden values.
-func (o *operation) undeclaredOfUpdate(resets []string) []configset.Entry {
-	var undeclared []configset.Entry
-	for _, key := range resets {
-		if isHidden := slices.Contains(o.prior.SensitiveKeys, key); isHidden || o.remembered.Unapplied {
-			undeclared = append(undeclared, configset.Entry{Name: key, Hidden: isHidden})
-		}
-	}
-	return undeclared
-}
-
-// warnUndeclared names the undeclared configs that apply resets. A create names each once, so that its apply adds only
-// those that were set after the plan. An update leaves the values to its diff, which hides those that are marked sensitive.
-func (o *operation) warnUndeclared(undeclared []configset.Entry) {
-	var lines []string
-	var caution, ignored string
-	for _, entry := range undeclared {
-		if o.doing == creating && !o.Run.Once(fmt.Sprintf("%s of %s is reset", entry.Name, o.Entity)) {
-			continue
-		}
-		if o.doing == creating || entry.Hidden {
-			lines = append(lines, entryLine(entry))
-		} else {
-			lines = append(lines, "  "+display.Name(entry.Name))
-		}
-		if entry.Hidden {
-			caution = " " + cannotReadBack
-		}
-		if o.Run.IgnoredUnmanagedKeys.Match(entry.Name) {
-			ignored = "\n\nThe provider block sets unmanaged_keys, so KAFKA_UNMANAGED_KEYS is ignored."
-		}
-	}
-	switch list := strings.Join(lines, "\n"); {
-	case list == "":
-	case o.planning:
-		o.diags.AddWarning(fmt.Sprintf("Undeclared configs of %s will be reset", o.Entity),
-			"These configs are set and not declared, so apply resets them to their inherited values:\n\n"+list+
-				"\n\nTo keep them, declare them for only this instance, or name them in unmanaged_keys."+caution+ignored)
-	default:
-		o.diags.AddWarning(fmt.Sprintf("More undeclared configs of %s were reset", o.Entity),
-			"These configs were set after the plan. Apply reset them to their inherited values:\n\n"+list)
-	}
 }
 
 // entryLine returns the line for a config in a list.
@@ -104,53 +32,11 @@ func entryLine(entry configset.Entry) string {
 	return fmt.Sprintf("  %s = %s", display.Name(entry.Name), diagnostics.QuoteHCL(entry.Value))
 }
 
-// matchedByEntry returns those of the keys that unmanaged_keys matches. A "*" counts only if the update adds it,
-// because it would otherwise match every line that is removed.
-func (o *operation) matchedByEntry(keys []string) []string {
-	entries := o.unmanaged.Patterns
-	added := without(stringsOf(o.Config.UnmanagedKeys.Elements()), stringsOf(o.State.UnmanagedKeys.Elements()))
-	if !slices.Contains(added, "*") {
-		entries = without(entries, []string{"*"})
-	}
-	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !entries.Match(key) })
-}
-
-// warnResetDespiteEntry names the configs that an update resets although unmanaged_keys matches them.
-func (o *operation) warnResetDespiteEntry(reset []string) {
-	if len(reset) > 0 {
-		o.diags.AddWarning(fmt.Sprintf("Configs of %s will be reset despite unmanaged_keys", o.Entity),
-			fmt.Sprintf("These configs were declared before, so the apply resets them although unmanaged_keys matches them: %s. "+
-				"A hidden value, such as a password, cannot be read back. To keep them, "+
-				`follow "Hand a config over to another tool" in the guide "How configs are managed" before you apply.`, display.AllNames(reset)))
-	}
-}
-
-// warnResetSecrets names those of the resets that are in sensitive_keys.
+// warnResetSecrets names those of the resets of a destroy that are in sensitive_keys.
 func (o *operation) warnResetSecrets(resets []string) {
-	secrets := slices.DeleteFunc(slices.Clone(resets), func(key string) bool { return !slices.Contains(o.prior.SensitiveKeys, key) })
-	if len(secrets) == 0 {
-		return
-	}
-
-	remedy := "A null value counts as not declared, and an unset variable can cause one. To keep them, declare their values."
-	if o.doing == destroying {
-		remedy = "To keep them, do not apply this plan: run terraform state rm ADDRESS for only this instance, and review the next plan."
-	}
-	o.diags.AddWarning(fmt.Sprintf("Secrets of %s will be reset", o.Entity),
-		fmt.Sprintf("The apply resets these sensitive configs: %s. %s %s", display.AllNames(secrets), cannotReadBack, remedy))
-}
-
-// warnEmptySecrets names the elements of the sensitive maps that a change writes as an empty text.
-func (o *operation) warnEmptySecrets(change configset.Change) {
-	empty := slices.DeleteFunc(without(o.Config.sensitiveNames(), o.Config.unknownKeys(o.Entity)), func(key string) bool {
-		value, isWritten := change.Set[key]
-		return !isWritten || value != ""
-	})
-	if len(empty) > 0 {
-		o.warnInPlanOrWrite(fmt.Sprintf("Secrets of %s will be empty", o.Entity),
-			fmt.Sprintf(`The apply writes "" to these sensitive configs: %s. An unset variable of a CI job can cause that. `+
-				"If you do not intend it, set their values in both the plan and the apply. "+
-				"To correct a write-only value after the apply, also change %s.", display.AllNames(empty), attrVersion))
+	if secrets := o.sensitiveAmong(resets); len(secrets) > 0 {
+		const remedy = "To keep them, do not apply this plan: run terraform state rm ADDRESS for only this instance, and review the next plan."
+		o.diags.Append(o.Run.Report(configured(o.Entity).ResetSecrets(secrets, remedy).WithoutRisk())...)
 	}
 }
 
@@ -210,5 +96,5 @@ func (p *Part) warnUnlistedResets(config Values) diag.Diagnostics {
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Plan cannot list the configs that a create resets",
 		"A new resource resets all configs that are set on its object and that it does not declare. For this resource, and maybe for "+
 			"others, the object, the names of the configs or the connection is not known until the apply. If the object exists, "+
-			"a reset can delete records. The apply checks that before it writes. To review the resets, use values that are known at plan.")}
+			"a reset can delete records, so the apply then stops before it resets one. To review the resets, use values that are known at plan.")}
 }

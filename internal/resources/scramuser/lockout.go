@@ -102,12 +102,13 @@ const rewrittenKey = "rewritten"
 
 // Read refreshes the state, and notes a write outside Terraform.
 func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
+	var was, is model
+	resp.Diagnostics.Append(req.State.Get(ctx, &was)...)
+	r.Run.BeginRefresh(was.credential()) // see checkCreate
 	if r.Object.Read(ctx, req, resp); resp.Diagnostics.HasError() || resp.State.Raw.IsNull() {
 		return
 	}
 
-	var was, is model
-	resp.Diagnostics.Append(req.State.Get(ctx, &was)...)
 	resp.Diagnostics.Append(resp.State.Get(ctx, &is)...)
 	if !was.Password.IsNull() && !was.Iterations.Equal(is.Iterations) {
 		resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, rewrittenKey, true)...)
@@ -123,5 +124,6 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 
 	if r.Object.Update(ctx, req, resp); !resp.Diagnostics.HasError() && changes(config, plan, state) {
 		resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, rewrittenKey, false)...)
+		resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, importedKey, false)...)
 	}
 }

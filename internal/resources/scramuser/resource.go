@@ -21,7 +21,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
@@ -136,6 +135,7 @@ var importID = regexp.MustCompile(`(?s)^(?P<username>.+?)\|(?P<scram_mechanism>S
 // ImportState takes the id or the identity.
 func (r *Resource) ImportState(ctx context.Context, req resource.ImportStateRequest, resp *resource.ImportStateResponse) {
 	shared.ImportByParts(ctx, importID, `The import id of kafka_user_scram_credential is "username|scram_mechanism", for example "alice|SCRAM-SHA-512".`, req, resp)
+	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, importedKey, true)...)
 }
 
 // ModifyPlan plans the id. It rejects a credential that another resource declares, and a write
@@ -151,7 +151,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	plan.ID = plan.id()
 	r.ClaimAndSetPlan(ctx, plan.ID, plan, state, req, resp)
 	switch {
-	case resp.Diagnostics.HasError() || !changes(config, plan, state):
+	case runstate.IsInvalid(resp.Diagnostics) || !changes(config, plan, state):
 	case !hasPassword(config):
 		detail := "Kafka does not return passwords, so the provider needs the password to create or change a credential. Set password_wo or password."
 		if plan.credential() == state.credential() && !plan.Iterations.Equal(state.Iterations) {
@@ -161,51 +161,11 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	default:
 		resp.Diagnostics.Append(r.Run.WarnUnencrypted()...)
 		if !req.State.Raw.IsNull() {
-			resp.Diagnostics.Append(warnFirstPassword(config, plan, state)...)
+			resp.Diagnostics.Append(r.checkFirstPassword(ctx, config, plan, state, req.Private)...)
 		} else if !plan.ID.IsUnknown() {
-			resp.Diagnostics.Append(r.checkCreate(ctx, plan)...)
+			resp.Diagnostics.Append(r.checkCreate(ctx, config, plan)...)
 		}
 	}
-}
-
-// checkCreate returns an error if the cluster has no SCRAM credentials, and a warning if the credential to create
-// exists and is not in the state, because its clients will no longer be able to log in. An update has no such
-// warning: with count, it often takes over the credential of the next instance, and the second plan, which
-// Terraform makes in the apply, does not read the state.
-func (r *Resource) checkCreate(ctx context.Context, plan model) diag.Diagnostics {
-	credential := plan.credential()
-	if r.Run.Kafka == nil || r.Run.Command.IsApplying() || r.Run.Managed(credential).IsInState() {
-		return nil
-	}
-	iterations, err := r.Run.Kafka.ScramIterations(ctx, plan.credential())
-	switch {
-	case errors.Is(err, kafkaapi.ErrUnsupported):
-		return diag.Diagnostics{r.Failed("write", plan, err)}
-	case errors.Is(err, kafkaapi.ErrNotAuthorized), err == nil && iterations == 0:
-		return nil // without permission to read, the plan does not know more
-	case err != nil:
-		return r.Validate(plan, func() error { return err })
-	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic("Apply replaces an existing password", fmt.Sprintf(
-		"Kafka already has %s, which is not in the Terraform state. Clients that use its present password can no longer log in. "+
-			"To keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s. "+
-			"Do not declare password_wo_version for it either.",
-		credential, diagnostics.QuoteHCL(plan.id().ValueString())))}
-}
-
-// warnFirstPassword warns about an update that writes a password of which the state has no sign, as after an import.
-func warnFirstPassword(config, plan, state model) diag.Diagnostics {
-	if plan.credential() != state.credential() || !state.Password.IsNull() || !state.Version.IsNull() {
-		return nil
-	}
-
-	replaces, writes := "replaces", "writes"
-	if config.PasswordWO.IsUnknown() || plan.Password.IsUnknown() || plan.Version.IsUnknown() || plan.Iterations.IsUnknown() {
-		replaces, writes = "may replace", "may write"
-	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("Apply %s the existing password of %q", replaces, plan.id().ValueString()),
-		fmt.Sprintf("The apply %s the declared password to %s. Its state has neither password nor password_wo_version, "+
-			"as after an import. Clients can no longer log in if their password differs from the declared one.", writes, plan.credential()))}
 }
 
 func hasPassword(config model) bool { return !config.Password.IsNull() || !config.PasswordWO.IsNull() }

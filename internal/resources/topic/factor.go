@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -33,10 +34,10 @@ func (r *Resource) validateNewFactor(ctx context.Context, change assignment.Chan
 	return declaredTopic{Name: change.Topic, Replicas: change.Config}.checkCounts(0, int32(validated.ReplicationFactor))
 }
 
-// warnDefaultFactor warns if a new topic that declares no replicas gets fewer than the brokers' default. With KRaft,
+// checkDefaultFactor reports a new topic that declares no replicas and gets fewer than the brokers' default. With KRaft,
 // the active controller fills in its own default, and dedicated controllers often have none but Kafka's 1.
 // replicas is the number that the topic will have, 0 if it is not known.
-func (r *Resource) warnDefaultFactor(ctx context.Context, t declaredTopic, replicas int) diag.Diagnostics {
+func (r *Resource) checkDefaultFactor(ctx context.Context, t declaredTopic, replicas int) diag.Diagnostics {
 	factor := t.Replicas.ReplicationFactor
 	if replicas <= 0 || factor.IsUnknown() || factor.ValueInt32() > 0 || !t.Replicas.Assignment.IsNull() {
 		return nil
@@ -46,10 +47,17 @@ func (r *Resource) warnDefaultFactor(ctx context.Context, t declaredTopic, repli
 	if replicas >= expected {
 		return nil
 	}
-	return diag.Diagnostics{diag.NewWarningDiagnostic("New topic gets fewer replicas than the brokers' default",
-		fmt.Sprintf("Topic %q will have %s of each partition, because Kafka takes default.replication.factor and "+
-			"num.partitions from the active controller. A broker has default.replication.factor = %d. "+
-			"Set replication_factor = %[3]d, unless a kafka_topic_assignment sets the replicas of this topic. "+
-			"Or add the config to server.properties of the controllers.",
-			t.Name, display.Count(replicas, "replica"), expected))}
+
+	cause := fmt.Sprintf("Topic %q will have %s of each partition, because Kafka takes default.replication.factor and "+
+		"num.partitions from the active controller. A broker has default.replication.factor = %d. Set replication_factor = %[3]d",
+		t.Name, display.Count(replicas, "replica"), expected)
+	const orControllers = " Or add the config to server.properties of the controllers."
+
+	// Without partitions, the resource can leave the replicas to a kafka_topic_assignment.
+	if partitions := t.Replicas.Partitions; partitions.ValueInt32() <= 0 && !partitions.IsUnknown() {
+		return r.run.Report(risk.Note("New topic gets fewer replicas than the brokers' default",
+			cause+", unless a kafka_topic_assignment sets the replicas of this topic."+orControllers))
+	}
+	return r.run.Report(risk.Harm(risk.Outage, t.Name, fmt.Sprintf("New topic %q gets fewer replicas than the brokers' default", t.Name),
+		cause+"."+orControllers))
 }

@@ -143,7 +143,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 
 	if change.State == nil { // also for a replacement, because Terraform drops the warnings of its second plan
-		resp.Diagnostics.Append(r.configs.WarnSlips(config.topic().Request(), nil)...)
+		resp.Diagnostics.Append(r.configs.CheckSlips(config.topic().Request(), nil, resp.Diagnostics)...)
 	}
 	if exists {
 		resp.Diagnostics.Append(state.former().Remember(ctx, resp.Private)...)

@@ -78,7 +78,7 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	} else if lacksFactor {
 		replicas = t.Replicas.ReplicaCount(0)
 	}
-	diags.Append(r.warnDefaultFactor(ctx, t, replicas)...)
+	diags.Append(r.checkDefaultFactor(ctx, t, replicas)...)
 
 	change := t.Request().Config.NewTopic(t.Name)
 	change.Effective, change.Replicas = planned.Configs, replicas

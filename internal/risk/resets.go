@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+)
+
+// resetObject is the topic, the broker or the cluster default whose configs an edit resets. The zero value is none.
+type resetObject struct {
+	// id is its name in accept_risks, and title that in a sentence.
+	id, title string
+}
+
+func (c Inheritance) objectOf(e Edit) resetObject {
+	switch e.Level {
+	case TopicLevel:
+		return resetObject{c.Topic, fmt.Sprintf("topic %q", c.Topic)}
+	case BrokerLevel:
+		return resetObject{fmt.Sprint(ofBrokers, e.Broker), brokerName(e.Broker)}
+	default:
+		return resetObject{ofBrokers + "default", "the cluster default"}
+	}
+}
+
+// resetBehind returns the object without whose resets some edits would not shorten the retention that much. Of several,
+// it is the one next to the topic, so that the risk has the same ID in every order.
+func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit) []Effect) resetObject {
+	if !(cause{Effect: effect}).isRetention() && effect.reach.by != bySize {
+		return resetObject{}
+	}
+
+	edits = slices.SortedFunc(slices.Values(edits), func(a, b Edit) int { return cmp.Compare(a.Level, b.Level) })
+	for i, e := range edits {
+		others := slices.Clone(edits)
+		others[i] = e.only(func(key string) bool { return e.sets(key) || slices.Contains(e.Reported, key) })
+		if len(others[i].Reset) < len(e.Reset) && !slices.ContainsFunc(judge(others), effect.isWithin) {
+			return c.objectOf(e)
+		}
+	}
+	return resetObject{}
+}
+
+// withResets adds a risk for each reset after which Kafka deletes stored records earlier, although it deletes none now.
+// The user has written no such retention, so the plan does not show it. The risk takes the place of the note about the
+// cleanup policy.
+func (l Loss) withResets(records Records, notes []Finding) []Finding {
+	var objects []resetObject
+	for _, c := range l.causes {
+		if c.resetOf != (resetObject{}) && !c.hasUnknown && c.hasRecords(records) && !slices.Contains(objects, c.resetOf) {
+			objects = append(objects, c.resetOf)
+		}
+	}
+	if len(objects) == 0 {
+		return notes
+	}
+
+	var risks []Finding
+	for _, object := range objects {
+		risks = append(risks, shorteningReset{of: object, topics: []string{l.Topic}, causes: l.Causes()}.finding())
+	}
+	return append(risks, slices.DeleteFunc(notes, func(note Finding) bool { return note.Summary == otherCleanup })...)
+}
+
+// shorteningReset is a reset that shortens the retention of topics with records. causes are those of the first topic.
+type shorteningReset struct {
+	of     resetObject
+	topics []string
+	causes string
+}
+
+func (r shorteningReset) finding() Finding {
+	found := Harm(Overwrite, r.of.id, fmt.Sprintf("Reset of the configs of %s shortens a retention", r.of.title), fmt.Sprintf(
+		"For topic %q, %s\nKafka deletes no record now, but it will delete the stored records of %s when they reach the inherited limit.\n\n"+
+			"To keep them, declare the present value in config for only this instance, or raise the inherited value in an earlier apply. "+
+			`If you destroy the resource, first apply on_destroy = "keep" to it. If you only renamed it, add a moved block.`,
+		r.topics[0], r.causes, display.TopicList(r.topics)))
+	found.reset = &r
+	return found
+}
+
+// joinedResets returns one risk for each reset, which names all of its topics.
+func joinedResets(ofTopics []Finding) (joined []Finding) {
+	var resets []shorteningReset
+	for _, f := range ofTopics {
+		if i := slices.IndexFunc(resets, func(r shorteningReset) bool { return r.of == f.reset.of }); i >= 0 {
+			resets[i].topics = append(resets[i].topics, f.reset.topics...)
+		} else {
+			resets = append(resets, *f.reset)
+		}
+	}
+
+	for _, r := range resets {
+		joined = append(joined, r.finding())
+	}
+	return joined
+}
