@@ -100,6 +100,16 @@ func (d Diagnostics) One(t testing.TB) Diagnostic {
 	return errs[0]
 }
 
+// Stop returns the only error. It fails the test unless this is the risk with this ID.
+func (d Diagnostics) Stop(t testing.TB, id string) Diagnostic {
+	t.Helper()
+	stop := d.One(t)
+	if !strings.HasSuffix(stop.Detail, "\nRisk: "+id) {
+		t.Fatalf("The error is not the risk %s: %s", id, stop)
+	}
+	return stop
+}
+
 // OneWarning returns the only diagnostic. It fails the test unless this is a warning.
 func (d Diagnostics) OneWarning(t testing.TB) Diagnostic {
 	t.Helper()

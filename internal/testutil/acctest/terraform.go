@@ -48,6 +48,13 @@ func (tf *Terraform) For(t testing.TB) *Terraform {
 	return &other
 }
 
+// Accepting returns the same Terraform with these entries as its accept_risks.
+func (tf *Terraform) Accepting(entries ...string) *Terraform {
+	other := tf.For(tf.t)
+	other.Provider["accept_risks"] = entries
+	return other
+}
+
 func (tf *Terraform) context() context.Context {
 	if tf.Context != nil {
 		return tf.Context
