@@ -45,6 +45,20 @@ func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit)
 	return resetObject{}
 }
 
+// ResetsApart returns a loss for each combination of edits that has such a reset, if there are several combinations.
+// In another order, Terraform plans them with different resources, so the loss of one must not hide the reset of another.
+func (l Loss) ResetsApart() (parts []Loss) {
+	var judged []string
+	for _, c := range l.causes {
+		part := l
+		part.causes = slices.DeleteFunc(slices.Clone(l.causes), func(other cause) bool { return other.others != c.others })
+		if c.resetOf != (resetObject{}) && len(part.causes) < len(l.causes) && !slices.Contains(judged, c.others) {
+			parts, judged = append(parts, part), append(judged, c.others)
+		}
+	}
+	return parts
+}
+
 // withResets adds a risk for each reset after which Kafka deletes stored records earlier, although it deletes none now.
 // The user has written no such retention, so the plan does not show it. The risk takes the place of the note about the
 // cleanup policy.

@@ -15,6 +15,18 @@ import (
 
 // judgeLoss reads the facts that a loss needs, and returns its findings.
 func judgeLoss(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
+	findings := judgeRecords(ctx, f, loss)
+	for _, part := range loss.ResetsApart() {
+		for _, found := range judgeRecords(ctx, f, part) {
+			if found.Risk == risk.Overwrite && !slices.ContainsFunc(findings, func(known risk.Finding) bool { return known.ID() == found.ID() }) {
+				findings = append(findings, found)
+			}
+		}
+	}
+	return findings
+}
+
+func judgeRecords(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
 	if loss.NeedsState() {
 		loss.State = stateIn(ctx, f, loss.Topic)
 	}
