@@ -89,7 +89,7 @@ func TestNewACL(t *testing.T) {
 		{"Deny * All Topic orders broker.example", Closed, ""},
 		{"Allow app Read Topic orders", Closed, ""},
 		{"Allow app Read Topic orders", Open, "lockout:first-acl/topic/orders"},
-		{"Allow app Read Topic ord+", MaybeOpen, "lockout:first-acl/topic/ord"},
+		{"Allow app Read Topic ord+", MaybeOpen, "lockout:first-acl/topic/ord?"},
 		{"Allow app Read Topic orders", Unreadable, "lockout:first-acl/topic/orders?"},
 		{"Allow app Read Topic ?", Open, "lockout:first-acl/unknown?"},
 		{"Allow app Read Topic new", Open, "note"},

@@ -153,7 +153,7 @@ func TestPolicy(t *testing.T) {
 		fails  bool
 	}{
 		{DataLoss, "", UnreadDataLoss, true},
-		{UnreadDataLoss, "", DataLoss, false},
+		{UnreadDataLoss, "", DataLoss, true},
 		{DataLoss, "data_loss:orders", UnreadDataLoss, true},
 		{DataLoss, "unread_data_loss:orders", DataLoss, false},
 		{Outage, "*:ord*", Outage, false},

@@ -11,7 +11,7 @@ import (
 func TestFirstACLOnTheClusterNamesTheOrder(t *testing.T) {
 	for _, unprotected := range []Unprotected{Open, MaybeOpen} {
 		facts := clusterWith(terraform)
-		facts.Unprotected = unprotected
+		facts.Unprotected, facts.HasUsers = unprotected, true
 		cluster, topic := facts.Addition(entry(clusterAdmin))[0], facts.Addition(entry("Allow app Read Topic orders"))[0]
 
 		if cluster.ID() != "lockout:first-acl/cluster/kafka-cluster" || cluster.Summary == topic.Summary {

@@ -84,7 +84,10 @@ func TestLossesAddUpInEveryOrder(t *testing.T) {
 		inheritance := Inheritance{Topic: "orders", Own: c.own, Brokers: map[int32]Layers{1: layers, 2: other}}
 
 		for _, edits := range orders(c.edits) {
-			got := risksOf(inheritance, edits, func(c Inheritance) []Finding { return c.Loss().Findings(tenDaysOld(c.Loss())) })
+			got := risksOf(inheritance, edits, func(c Inheritance) []Finding {
+				// Package riskcheck judges ResetsApart, and tests the order of those risks.
+				return slices.DeleteFunc(c.Loss().Findings(tenDaysOld(c.Loss())), func(f Finding) bool { return f.Risk == Overwrite })
+			})
 			if got != map[bool]string{true: "data_loss:orders"}[c.loses] {
 				t.Errorf("%s: %+v has the risks %q", name, edits, got)
 			}

@@ -3,6 +3,7 @@
 package risk
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -92,5 +93,32 @@ func TestLapsedEntriesAreNamed(t *testing.T) {
 	got := policy.Lapsed(Finding{Risk: Outage, Object: "orders"})
 	if len(got) != 2 || !strings.Contains(got[0], "has expired") || !strings.Contains(got[1], "not YYYY-MM-DD") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestNoListIsLessStrictThanTheDefault(t *testing.T) {
+	names, irreversible := Names(), []Name{DataLoss, UnreadDataLoss, KeyOrder}
+
+	for subset := range 1 << len(names) {
+		var policy Policy
+		for i, name := range names {
+			if subset&(1<<i) != 0 {
+				policy.FailOn = append(policy.FailOn, name)
+			}
+		}
+
+		for _, name := range names {
+			if !policy.Fails(Harm(name, "orders", "Summary", "Detail.")) {
+				t.Errorf("With %q, a found %s passes", policy.FailOn, name)
+			}
+
+			stops := slices.Contains(irreversible, name) || slices.Contains(policy.FailOn, name)
+			if got := policy.Fails(NotChecked(name, "orders", "this", Reason{Text: "a reason."})); got != stops {
+				t.Errorf("With %q, an unchecked %s fails: %t", policy.FailOn, name, got)
+			}
+		}
+		if policy.Fails(Note("Summary", "Detail.")) {
+			t.Errorf("With %q, a note fails", policy.FailOn)
+		}
 	}
 }

@@ -12,7 +12,8 @@ import (
 
 func aclCases() map[string]cases {
 	return map[string]cases{
-		"the lockouts by an ACL":                      lockoutCases(),
+		"the lockouts by an ACL":                      merged(lockoutCases(), doubtfulFirstACLCases()),
+		"the last ACL of a topic or the cluster":      exposureCases(),
 		"the gap between a deleted ACL and a new one": gapCases(),
 		"the applications that need an ACL":           merged(consumerCases(), withoutMembersCases(), producerCases(), streamsACLCases(), transactionCases()),
 	}
@@ -49,7 +50,7 @@ func lockoutCases() cases {
 			"another topic is accepted":              {given: future.and(accept("lockout:first-acl/topic/other")), change: addACL(first), want: want{noted}},
 			"an unknown topic shows an open cluster": {given: hiddenDefault, change: addACL(first), want: want{certain}},
 			"a super user cannot tell": {
-				given: orders.and(filesHave(allowEveryone+"=", superUsers+"=")), change: addACL(first), want: want{doubtful},
+				given: given{topic("orders", "", records(1, day)), filesHave(allowEveryone+"=", superUsers+"=")}, change: addACL(first), want: want{doubtful},
 			},
 			"an ACL on all topics hides the default": {
 				given:  given{filesHave(allowEveryone + "="), groups(consumer("app")), acls("Allow terraform All Topic *")},
@@ -292,14 +293,15 @@ func streamsACLCases() cases {
 	}
 }
 
+func transaction(id string, age time.Duration, isOpen bool) fact {
+	return func(c *fakeCluster) {
+		c.transactions = append(c.transactions, kafkaapi.Transaction{ID: id, Began: c.now.Add(-age), IsOpen: isOpen})
+	}
+}
+
 func transactionCases() cases {
 	const onID = "Allow app Write TransactionalID app-*"
 	allowed := given{acls(onID, "Allow app Write Topic orders"), topic("orders", "", records(1, time.Minute))}
-	transaction := func(id string, age time.Duration, isOpen bool) fact {
-		return func(c *fakeCluster) {
-			c.transactions = append(c.transactions, kafkaapi.Transaction{ID: id, Began: c.now.Add(-age), IsOpen: isOpen})
-		}
-	}
 	const (
 		ofEveryone = "Allow * All TransactionalID *"
 		ofApp      = "Allow app Write TransactionalID *"

@@ -82,8 +82,13 @@ func hoursCases() cases {
 		unread: scenarios{
 			"the patch version": {
 				given: given{kafka37, unequal}, change: setDefault(setsOff),
-				want: want{note("deletes older", "broker 1: 30 days", fixed), note("disks can fill", "broker 2: 1 day", fixed)},
+				want: want{
+					harm("unread_data_loss:broker/default", "deletes older", "broker 1: 30 days", fixed, "you can accept"),
+					note("disks can fill", "broker 2: 1 day", fixed),
+				},
 			},
+			"the patch version, and at most 7 days":   {given: given{kafka37, staticRetentions("hours=168")}, change: setDefault(setsOff)},
+			"the patch version, and log.retention.ms": {given: given{kafka37, unequal}, change: setDefault(setsOff + " log.retention.ms=-1")},
 			"the retention": {given: given{kafka36, staticRetentions("hours=")}, change: setDefault(setsOff)},
 			"brokers":       {given: month, change: unreadDefault(setsOff)},
 		},

@@ -92,7 +92,7 @@ func keyOrderCases() cases {
 
 	return cases{
 		harm: scenarios{
-			"a record":          {given: orders.and(others), change: growth, want: want{harm("key_order:orders", placed).without("compacted", "Members of")}},
+			"a record":          {given: orders.and(others, accept("key_order:orders")), change: growth, want: want{harm("key_order:orders", placed).without("compacted", "Members of")}},
 			"a compacted topic": {given: given{topic("orders", "cleanup.policy=compact", records(1, day))}, change: growth, want: want{harm("key_order:orders", "compacted")}},
 			"a running consumer": {
 				given: orders.and(others, groups(consumer("app", "orders"))), change: growth, want: want{harm("key_order:orders", `Members of group "app" read`)},

@@ -5,7 +5,6 @@ package riskcheck
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -30,41 +29,42 @@ func withOwnConfigs(change string) []Change {
 func tieredMoveCases() cases {
 	orders := func(configs string) given { return given{kafka39, ordersOn23(configs)} }
 	limited, unlimited := orders(tieredLimited), orders(tieredOn)
-	noted := want{note(`A move can delete the oldest records of topic "orders"`, "set for: orders.", tieredFault, `the guide "Tiered storage"`)}
+	found := want{harm("data_loss:orders", `A move can delete the oldest records of topic "orders"`, tieredFault, `guide "Tiered storage"`)}
 	noRead := []request{readTopicConfigs}
 	ownMove := func() *Moves { return away(1, 2).by("own") }
 
 	return cases{
 		harm: scenarios{
-			"a new first replica":     {given: limited, change: away(1, 2), want: noted, unsent: []request{readOffsets, readSizes}},
-			"the only replica":        {given: limited, change: away(1), want: noted},
-			"a limit of 0":            {given: orders(tieredOn + " retention.bytes=0"), change: away(1, 2), want: noted},
-			"the cluster default":     {given: unlimited.and(defaultHas(brokerLimit)), change: away(1, 2), want: noted},
-			"a limit in the files":    {given: unlimited.and(filesHave(brokerLimit)), change: away(1, 2), want: noted},
-			"only the new leader has": {given: unlimited.and(brokerHas(3, brokerLimit)), change: move([]int32{1, 2}, 3, 2), want: noted},
+			"a new first replica":     {given: limited, change: away(1, 2), want: found, unsent: []request{readSizes}},
+			"an apply":                {given: limited, change: &Moves{ByTopic: away(1, 2).ByTopic, written: &Written{}}, want: found},
+			"the only replica":        {given: limited, change: away(1), want: found},
+			"a limit of 0":            {given: orders(tieredOn + " retention.bytes=0"), change: away(1, 2), want: found},
+			"the cluster default":     {given: unlimited.and(defaultHas(brokerLimit)), change: away(1, 2), want: found},
+			"a limit in the files":    {given: unlimited.and(filesHave(brokerLimit)), change: away(1, 2), want: found},
+			"only the new leader has": {given: unlimited.and(brokerHas(3, brokerLimit)), change: move([]int32{1, 2}, 3, 2), want: found},
 			"brokers describe only the topic": {
-				given: unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), change: move([]int32{1, 2}, 3, 2), want: noted,
+				given: unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), change: move([]int32{1, 2}, 3, 2), want: found,
 			},
-			"the new leader is down":        {given: limited.and(down(1)), change: away(1, 2), want: noted},
-			"its resource sets a limit":     {given: unlimited, earlier: withOwnConfigs("retention.bytes=5"), change: ownMove(), want: noted},
-			"its resource may set a limit":  {given: unlimited, earlier: withOwnConfigs("retention.bytes=?"), change: ownMove(), want: noted},
-			"its resource turns tiering on": {given: orders("retention.bytes=5"), earlier: withOwnConfigs(tieredOn), change: ownMove(), want: noted},
+			"the new leader is down":        {given: limited.and(down(1)), change: away(1, 2), want: found},
+			"its resource sets a limit":     {given: unlimited, earlier: withOwnConfigs("retention.bytes=5"), change: ownMove(), want: found},
+			"its resource may set a limit":  {given: unlimited, earlier: withOwnConfigs("retention.bytes=?"), change: ownMove(), want: found},
+			"its resource turns tiering on": {given: orders("retention.bytes=5"), earlier: withOwnConfigs(tieredOn), change: ownMove(), want: found},
 			"its resource uncovers a limit": {
 				given:   orders(tieredOn + " retention.bytes=-1").and(defaultHas(brokerLimit)),
-				earlier: withOwnConfigs("retention.bytes"), change: ownMove(), want: noted,
+				earlier: withOwnConfigs("retention.bytes"), change: ownMove(), want: found,
 			},
 			"the cluster default, and the new leader is down": {
-				given: unlimited.and(defaultHas(brokerLimit), down(1)), change: away(1, 2), want: noted,
+				given: unlimited.and(defaultHas(brokerLimit), down(1)), change: away(1, 2), want: found,
 			},
 			"its resource uncovers a limit, and the new leader is down": {
 				given:   orders(tieredOn+" retention.bytes=-1").and(defaultHas(brokerLimit), down(1)),
-				earlier: withOwnConfigs("retention.bytes"), change: ownMove(), want: noted,
+				earlier: withOwnConfigs("retention.bytes"), change: ownMove(), want: found,
 			},
 			"its resource has unknown configs": {
-				given: limited, earlier: withOwnConfigs("remote.storage.enable=? retention.bytes=?"), change: ownMove(), want: noted,
+				given: limited, earlier: withOwnConfigs("remote.storage.enable=? retention.bytes=?"), change: ownMove(), want: found,
 			},
 			"another resource removes the limit": {
-				given: limited, earlier: []Change{setTopic("orders", "retention.bytes=-1")}, change: ownMove(), want: noted,
+				given: limited, earlier: []Change{setTopic("orders", "retention.bytes=-1")}, change: ownMove(), want: found,
 			},
 		},
 		beside: scenarios{
@@ -87,28 +87,38 @@ func tieredMoveCases() cases {
 			"a plain topic with unknown configs": {
 				given: orders(""), earlier: withOwnConfigs("remote.storage.enable=? retention.bytes=?"), change: ownMove(),
 			},
-			"an apply": {given: limited, change: &Moves{ByTopic: away(1, 2).ByTopic, written: &Written{}}, unsent: noRead},
+			"no records": {given: given{kafka39, topic("orders", tieredLimited, fakePartition{}.on(2, 3))}, change: away(1, 2)},
+			"only another partition has records": {
+				given: given{kafka39, topic("orders", tieredLimited, fakePartition{}.on(2, 3), records(10, day))}, change: away(1, 2),
+			},
 		},
 		unread: scenarios{
 			"the topic": {given: limited.and(denied(readTopicConfigs)), change: away(1, 2)},
+			"offsets": {
+				given: limited.and(denied(readOffsets)), change: away(1, 2), want: want{unchecked("data_loss:orders", reasonFor(readOffsets), tieredFault)},
+			},
 		},
 	}
 }
 
-func TestOneNoteNamesEachTieredTopicOfABalance(t *testing.T) {
+func TestEachTieredTopicOfABalanceHasARisk(t *testing.T) {
 	facts, moves := given{kafka39, topic("plain", ""), topic("follows", tieredLimited)}, &Moves{ByTopic: map[string][]risk.Move{
 		"plain": away(1, 2).ByTopic["orders"], "follows": away(2, 1).ByTopic["orders"],
 	}}
 	var names []string
 	for i := range 30 {
 		name := fmt.Sprint("tiered-", i)
-		names, facts = append(names, name), facts.and(topic(name, tieredLimited))
+		names, facts = append(names, name), facts.and(topic(name, tieredLimited, records(1, day)))
 		moves.ByTopic[name] = away(1, 2).ByTopic["orders"]
 	}
 	slices.Sort(names)
 
 	cluster := facts.cluster()
-	want{note("set for: " + strings.Join(names, ", ") + ".")}.check(t, Check(t.Context(), cluster.facts(), moves))
+	var each want
+	for _, name := range names {
+		each = append(each, harm("data_loss:"+name, tieredFault))
+	}
+	each.check(t, Check(t.Context(), cluster.facts(), moves))
 	if topics, brokers := cluster.count(readTopicConfigs), cluster.count(readBrokerConfigs); topics != len(names)+1 || brokers != 2 {
 		t.Errorf("The plan has read %d topics and %d brokers, want each new leader's topic and each broker once", topics, brokers)
 	}
@@ -119,5 +129,5 @@ func TestUnreadableTopicHidesNoOtherTieredTopic(t *testing.T) {
 	moves := away(1, 2)
 	moves.ByTopic["bills"] = moves.ByTopic["orders"]
 
-	want{note("set for: orders.")}.check(t, Check(t.Context(), facts, moves))
+	want{harm("data_loss:orders", tieredFault)}.check(t, Check(t.Context(), facts, moves))
 }

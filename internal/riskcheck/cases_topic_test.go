@@ -11,7 +11,7 @@ import (
 
 func topicCases() map[string]cases {
 	return map[string]cases{
-		"the records that a topic's configs delete": merged(retentionCases(), inheritanceCases(), sizeCases(), compactionCases()),
+		"the records that a topic's configs delete": merged(retentionCases(), inheritanceCases(), sizeCases(), compactionCases(), resetCases()),
 		"the values of a topic's configs":           topicValueCases(),
 		"a topic's limits on records":               topicLimitCases(),
 		"the indexes of a topic":                    topicIndexCases(),

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -79,18 +78,6 @@ func TestStopShowsNoSecretOfAnEarlierWrite(t *testing.T) {
 	a := applyTo(t, given{topic("orders", "", records(10, 8*day)), defaultHas("log.retention.ms=2592000000")}).wrote(secret, "")
 
 	want{harm("data_loss:orders").without("days")}.check(t, a.judgeTopic("orders", "retention.ms=86400000"))
-}
-
-func TestResetKeysAreThoseOfTheEntity(t *testing.T) {
-	a := applyTo(t, given{}).wrote(setBroker(1, "log.retention.ms").Configs, "").wrote(setTopic("1", "flush.ms").Configs, "")
-
-	for entity, want := range map[kafkaapi.Entity][]string{
-		kafkaapi.BrokerEntity(1): {"log.retention.ms"}, kafkaapi.BrokerEntity(2): nil, kafkaapi.Topic("1"): {"flush.ms"},
-	} {
-		if got := a.writes.addingUpWith(entity).ResetKeys(entity); !slices.Equal(got, want) {
-			t.Errorf("%s: got %q, want %q", entity, got, want)
-		}
-	}
 }
 
 func TestWriteWaitsForTheVerdictOfOneThatAddsUp(t *testing.T) {

@@ -8,9 +8,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 func TestVerdictOfAWrite(t *testing.T) {
@@ -21,41 +19,43 @@ func TestVerdictOfAWrite(t *testing.T) {
 	denied := unread
 	denied.IsDenied = true
 	all := risk.Names()
-	acl := &riskcheck.ACL{After: kafkaapi.ACL{ResourceType: "Topic", Pattern: "Literal", ResourceName: "orders"}}
+	doubt := risk.NotChecked(risk.Outage, "orders", "this", risk.Reason{Text: "a reason."})
+	afterReset := Write{Kind: Takeover, MustGoOn: true}
 
 	for name, c := range map[string]struct {
-		kind    WriteKind
-		change  riskcheck.Change
+		write   Write
 		finding risk.Finding
 		failOn  []risk.Name
 		accept  string
 		want    diag.Severity
 	}{
-		"a listed risk":               {Takeover, nil, loss, all, "", stops},
-		"another risk":                {Takeover, nil, loss, []risk.Name{risk.Outage}, "", passes},
-		"an accepted risk":            {Takeover, nil, loss, all, "*:orders", passes},
-		"an unknown name":             {Takeover, nil, loss, all, "unread_data_loss:(unknown)", warns},
-		"its other risk":              {Takeover, nil, loss, all, "outage:(unknown)", stops},
-		"a note":                      {Takeover, nil, risk.Note("Summary", "Detail."), all, "", passes},
-		"a missing fact":              {Takeover, nil, unread, all, "", stops},
-		"a missing permission":        {Takeover, nil, denied, all, "", warns},
-		"a check that may be skipped": {Takeover, nil, unread.AsNote(), all, "", warns},
-		"an unknown entity":           {AccessTakeover, riskcheck.Quotas{}, outage, all, "outage:quota/user=unknown", warns},
-		"an unknown principal":        {AccessTakeover, acl, harm(risk.Lockout, "user/ci"), all, "lockout:deny/topic/orders", warns},
-		"an unknown resource":         {AccessTakeover, acl, harm(risk.Lockout, "first-acl/topic/orders"), all, "*:first-acl/unknown", warns},
-		"a Deny is no first ACL":      {AccessTakeover, acl, harm(risk.Lockout, "deny/topic/orders"), all, "lockout:first-acl/*", stops},
-		"drift with a loss":           {Drift, nil, loss, nil, "*:(unknown)", stops},
-		"drift with a missing fact":   {Drift, nil, unread, nil, "", stops},
-		"drift with an accepted loss": {Drift, nil, loss, nil, "*:orders", warns},
-		"drift with another risk":     {Drift, nil, outage, nil, "", warns},
-		"drift with a listed risk":    {Drift, nil, outage, all, "", stops},
-		"an untracked value":          {Untracked, nil, loss, nil, "", warns},
-		"its listed risk":             {Untracked, nil, loss, all, "*:(unknown)", stops},
-		"moves":                       {ComputedMoves, nil, outage, all, "*:(unknown)", stops},
+		"a loss":                      {Write{Kind: Takeover}, loss, nil, "", stops},
+		"a loss that is not listed":   {Write{Kind: Takeover}, loss, []risk.Name{risk.Outage}, "", stops},
+		"an outage":                   {Write{Kind: Takeover}, outage, nil, "", stops},
+		"an accepted risk":            {Write{Kind: Takeover}, loss, all, "*:orders", passes},
+		"an unknown name":             {Write{Kind: Takeover}, loss, nil, "unread_data_loss:(unknown)", stops},
+		"a note":                      {Write{Kind: Takeover}, risk.Note("Summary", "Detail."), all, "", passes},
+		"a missing fact":              {Write{Kind: Takeover}, unread, nil, "", stops},
+		"an unchecked outage":         {Write{Kind: Takeover}, doubt, nil, "", warns},
+		"a listed unchecked outage":   {Write{Kind: Takeover}, doubt, all, "", stops},
+		"a missing permission":        {Write{Kind: Takeover}, denied, all, "", warns},
+		"a check that may be skipped": {Write{Kind: Takeover}, unread.AsNote(), all, "", warns},
+		"a create after a reset":      {afterReset, loss, all, "", warns},
+		"its missing fact":            {afterReset, unread, all, "", warns},
+		"an unknown entity":           {Write{Kind: AccessTakeover}, outage, nil, "outage:quota/user=unknown", stops},
+		"an unknown principal":        {Write{Kind: AccessTakeover}, harm(risk.Lockout, "user/ci"), nil, "lockout:deny/*", stops},
+		"an unknown resource":         {Write{Kind: AccessTakeover}, harm(risk.Lockout, "first-acl/topic/orders"), nil, "*:first-acl/unknown", stops},
+		"drift with a loss":           {Write{Kind: Drift}, loss, nil, "*:(unknown)", stops},
+		"drift with a missing fact":   {Write{Kind: Drift}, unread, nil, "", stops},
+		"drift with an accepted loss": {Write{Kind: Drift}, loss, nil, "*:orders", warns},
+		"drift with another risk":     {Write{Kind: Drift}, outage, nil, "", stops},
+		"an untracked value":          {Write{Kind: Untracked}, loss, nil, "", stops},
+		"its accepted risk":           {Write{Kind: Untracked}, loss, nil, "*:orders", warns},
+		"moves":                       {Write{Kind: ComputedMoves}, outage, nil, "*:(unknown)", stops},
 	} {
 		run := &Run{Risks: risk.Policy{FailOn: c.failOn, Accept: strings.Fields(c.accept)}}
 		got := passes
-		if d := run.verdict(Write{Kind: c.kind}, c.finding, riskcheck.UnnamedObjects(c.change, c.finding)); d != nil {
+		if d := run.verdict(c.write, c.finding); d != nil {
 			got = d.Severity()
 		}
 		if got != c.want {

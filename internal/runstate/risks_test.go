@@ -11,7 +11,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // A plan that allows deferred changes looks like an apply.
@@ -36,18 +35,19 @@ func TestRisksFailUnlessTheApplyIsCertain(t *testing.T) {
 }
 
 func TestReportNamesTheEntriesOfAcceptRisks(t *testing.T) {
-	const remedy = `To make the change anyway, add "outage:orders@2027-02-08" to accept_risks or KAFKA_ACCEPT_RISKS. Then plan again.` + "\n\n"
+	const remedy = `To make the change anyway, add "outage:orders@2027-02-08" to accept_risks or KAFKA_ACCEPT_RISKS. ` +
+		`The apply needs the entry too. An entry can be a pattern, such as "*:dev-*".` + "\n\n"
 	now := time.Date(2027, 1, 31, 20, 0, 0, 0, time.FixedZone("New York", -5*3600))
 
 	for entry, want := range map[string]string{
-		"outage:other@2020-01-01":  "fail_on_risks stops this plan. " + remedy,
-		"outage:orders@2027-01-31": `fail_on_risks stops this plan. The entry "outage:orders@2027-01-31" has expired. ` + remedy,
+		"outage:other@2020-01-01":  remedy,
+		"outage:orders@2027-01-31": `The entry "outage:orders@2027-01-31" has expired. ` + remedy,
 		"outage:orders@2027-02-01": "Accepted by accept_risks: outage:orders@2027-02-01\n",
 		"*:ord*":                   "Accepted by accept_risks: *:ord*\n",
-		"outage:orders@1.3.2027": `fail_on_risks stops this plan. The entry "outage:orders@1.3.2027" does not count, ` +
+		"outage:orders@1.3.2027": `The entry "outage:orders@1.3.2027" does not count, ` +
 			"because its date is not YYYY-MM-DD. " + remedy,
 	} {
-		run := &Run{Risks: risk.Policy{FailOn: risk.Names(), Accept: []string{entry}, Now: now}}
+		run := &Run{Risks: risk.Policy{Accept: []string{entry}, Now: now}}
 		got := run.Report(risk.Harm(risk.Outage, "orders", "Summary", "Detail."))[0].Detail()
 		if got != "Detail.\n\n"+want+"Risk: outage:orders" {
 			t.Errorf("%s: got %q", entry, got)
@@ -55,25 +55,12 @@ func TestReportNamesTheEntriesOfAcceptRisks(t *testing.T) {
 	}
 }
 
-func TestProposedEntryForAnUnknownNameSaysWhatItCovers(t *testing.T) {
+func TestErrorSaysIfOnlyAStricterSettingStopsThePlan(t *testing.T) {
 	run := &Run{Risks: risk.Policy{FailOn: risk.Names()}}
-	for _, c := range []struct {
-		change       riskcheck.Change
-		object, want string
-	}{
-		{&riskcheck.TopicConfigs{}, "orders", "every topic and broker"},
-		{riskcheck.Quotas{}, "quota/user=billing", "every new kafka_quota"},
-		{&riskcheck.ACL{}, "deny/topic/orders", "every new kafka_acl"},
-		{&riskcheck.ACL{}, "first-acl/topic/orders", "every new kafka_acl"},
-	} {
-		f := risk.Harm(risk.Lockout, c.object, "Summary", "Detail.")
-		if got := run.Report(f)[0].Detail(); strings.Contains(got, "only a warning") {
-			t.Errorf("%s covers one object: %s", f.ID(), got)
-		}
-
-		f.Object = riskcheck.UnnamedObjects(c.change, f)[0]
-		if got := run.Report(f)[0].Detail(); !strings.Contains(got, c.want) || !strings.Contains(got, "only a warning") {
-			t.Errorf("%s covers %s: %s", f.ID(), c.want, got)
+	for name, isStricter := range map[risk.Name]bool{risk.Outage: true, risk.DataLoss: false} {
+		got := run.Report(risk.NotChecked(name, "orders", "this", risk.Reason{Text: "a reason."})).Errors()
+		if len(got) != 1 || strings.Contains(got[0].Detail(), "is configured to stop") != isStricter {
+			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }
