@@ -4,6 +4,7 @@ package platforms_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -131,4 +132,46 @@ func TestLockedConfigHasARemedy(t *testing.T) {
 
 	h.Plan(r, config.With("config", configs{})).Diagnostics.One(t).Expect(t, `"cleanup.policy"`, "declare it again")
 	h.Plan(r, nil).Diagnostics.One(t).Expect(t, "terraform state rm ADDRESS")
+}
+
+// withRecords creates a kafka_topic that has young records.
+func (h harness) withRecords(t *testing.T, config configs) *acctest.Resource {
+	t.Helper()
+	r := h.Create("kafka_topic", h.declare(config))
+	h.Cluster.WaitTopic(t, h.topic, 1)
+	h.Cluster.ProduceAged(t, h.topic, 0, 20, 0)
+	return r
+}
+
+func TestSizeLimitStopsWithoutSizes(t *testing.T) {
+	for _, platform := range []platformprofile.Profile{
+		platformprofile.ConfluentCloud, platformprofile.MSKServerless, platformprofile.WarpStream,
+	} {
+		t.Run(platform.Name, func(t *testing.T) {
+			h := newHarness(t, platform)
+			r, limited := h.withRecords(t, configs{}), h.declare(configs{"retention.bytes": "1073741824"})
+
+			stop := h.Plan(r, limited).Diagnostics.Stop(t, "data_loss:"+h.topic)
+			stop.Expect(t, "tools of your platform")
+			if strings.Contains(stop.Detail, "DESCRIBE on Cluster") {
+				t.Errorf("The error asks for a grant that the principal has: %s", stop)
+			}
+
+			h.Accepting("data_loss:"+h.topic).Apply(r, limited).NoErrors(t)
+			h.Empty(r, limited)
+		})
+	}
+}
+
+func TestResetOfARetentionStopsWithHiddenBrokerConfigs(t *testing.T) {
+	h := newHarness(t, platformprofile.MSKServerless)
+	r := h.withRecords(t, configs{"retention.ms": "86400000"})
+
+	stop := h.Plan(r, h.declare(configs{})).Diagnostics.Stop(t, "data_loss:"+h.topic)
+	stop.Expect(t, "an inherited value is unknown", "Declare the config")
+	if strings.Contains(stop.Detail, "DESCRIBE_CONFIGS") {
+		t.Errorf("The error asks for a grant that cannot help: %s", stop)
+	}
+
+	h.Apply(r, h.declare(configs{"retention.ms": "604800000"})).None(t)
 }

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -44,7 +45,8 @@ var limitsOf = map[string]limits{
 	platformprofile.WarpStream.Name:         {oneReplica: unsupported, quota: unsupported, scramUser: unsupported},
 }
 
-// On each platform, a topic and its ACL go through their life cycle, and unsupported changes fail with the reason.
+// On each platform, a topic with records and its ACL go through their life cycle. Harmful changes stop, and
+// unsupported ones fail with the reason.
 func TestAccLifeCycle(t *testing.T) {
 	for _, platform := range platformprofile.All {
 		t.Run(platform.Name, func(t *testing.T) {
@@ -57,7 +59,10 @@ func TestAccLifeCycle(t *testing.T) {
 				config["replication_factor"] = 3
 			}
 			h.settle(t, topic, config)
+			h.Cluster.WaitTopic(t, h.topic, 1)
+			h.Cluster.ProduceAged(t, h.topic, 0, 20, 72*time.Hour)
 
+			h.plan(t, topic, config.With("config", configs{"retention.ms": "86400000"})).Diagnostics.Stop(t, "data_loss:"+h.topic)
 			config = config.With("config", configs{"retention.ms": "604800002"})
 			h.settle(t, topic, config)
 			if got := h.Configs(acctest.Topic(h.topic))["retention.ms"]; got != "604800002" {
@@ -65,7 +70,10 @@ func TestAccLifeCycle(t *testing.T) {
 			}
 
 			config = config.With("partitions", 3)
+			h.plan(t, topic, config).Diagnostics.Stop(t, "key_order:"+h.topic)
+			h.Provider["accept_risks"] = []string{"key_order:" + h.topic}
 			h.settle(t, topic, config)
+			delete(h.Provider, "accept_risks")
 			h.Cluster.WaitTopic(t, h.topic, 3)
 
 			acl, exported := h.Resource("kafka_acl"), 1
@@ -81,13 +89,17 @@ func TestAccLifeCycle(t *testing.T) {
 			user := values{"username": h.topic, "scram_mechanism": "SCRAM-SHA-512", "password": acctest.SecretPrefix + "password"}
 			h.expectFailure(t, h.Resource("kafka_quota"), quota, cannot.quota)
 			h.expectFailure(t, h.Resource("kafka_user_scram_credential"), user, cannot.scramUser)
-			h.expectFailure(t, topic, config.With("config", configs{"segment.bytes": "268435456"}), cannot.segmentBytes)
+			h.expectFailure(t, topic, config.With("config", configs{"retention.ms": "604800002", "segment.bytes": "268435456"}), cannot.segmentBytes)
+			h.Provider["accept_risks"] = []string{"outage:" + h.topic}
 			h.expectFailure(t, topic, config.With("replication_factor", 1), cannot.oneReplica)
+			delete(h.Provider, "accept_risks")
 
 			if acl.Exists() {
 				h.Destroy(acl)
 			}
 			h.expectACLs(t, 0)
+			h.plan(t, topic, nil).Diagnostics.Errors().Expect(t, "Risk: data_loss:"+h.topic)
+			h.Provider["accept_risks"] = []string{"data_loss:" + h.topic}
 			h.Destroy(topic)
 			h.expectNoTopic(t)
 		})

@@ -107,6 +107,21 @@ func dropsTopicConfigs(keys ...string) imitation {
 	}
 }
 
+// hidesBrokerConfigs rejects the description of a broker, and describes a topic without the values that it overrides.
+func hidesBrokerConfigs(e *testbed.Exchange) {
+	testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+		for i := range response.Resources {
+			resource := &response.Resources[i]
+			if resource.ResourceType == kmsg.ConfigResourceTypeBroker {
+				resource.ErrorCode, resource.Configs = kerr.InvalidRequest.Code, nil
+			}
+			for j := range resource.Configs {
+				resource.Configs[j].ConfigSynonyms = nil
+			}
+		}
+	})
+}
+
 // reportsAsDefault describes a config as not set if it is set to its default value.
 func reportsAsDefault(key, value string) imitation {
 	return func(e *testbed.Exchange) {

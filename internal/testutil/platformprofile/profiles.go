@@ -65,6 +65,7 @@ var ConfluentCloud = Profile{"Confluent Cloud", []behavior{
 		"https://github.com/twmb/franz-go/issues/751",
 	},
 	{deniesReassignments, "https://github.com/redpanda-data/kminion/issues/313"},
+	{deniesLogDirs, "https://github.com/kafbat/kafka-ui/issues/1809"},
 }}
 
 // EventHubs imitates Azure Event Hubs.
@@ -89,6 +90,7 @@ var MSKServerless = Profile{"MSK Serverless", []behavior{
 	{lacks(kmsg.AlterPartitionAssignments), "https://github.com/segmentio/topicctl/issues/69"},
 	{limitsVersion(kmsg.Metadata, 11), "https://github.com/segmentio/topicctl/issues/69"},
 	{lacks(kmsg.DescribeLogDirs), "https://github.com/provectus/kafka-ui/issues/3331"},
+	{hidesBrokerConfigs, unconfirmed + "https://github.com/kafbat/kafka-ui, loadBrokersConfig in ReactiveAdminClient.java"},
 	{lacks(kmsg.DescribeACLs, kmsg.CreateACLs, kmsg.DeleteACLs), unconfirmed + "IAM policies grant access"},
 	{
 		addsTopicConfig("segment.bytes", "134217728"),

@@ -88,6 +88,13 @@ func deniesReassignments(e *testbed.Exchange) {
 	}
 }
 
+// deniesLogDirs offers DescribeLogDirs, but authorizes no principal for it.
+func deniesLogDirs(e *testbed.Exchange) {
+	testbed.OnResponse(e, func(response *kmsg.DescribeLogDirsResponse) {
+		response.ErrorCode, response.Dirs = kerr.ClusterAuthorizationFailed.Code, nil
+	})
+}
+
 // hidesReplicas reports partitions with a leader, but without replicas.
 func hidesReplicas(e *testbed.Exchange) {
 	testbed.OnResponse(e, func(response *kmsg.MetadataResponse) {
