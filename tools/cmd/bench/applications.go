@@ -50,10 +50,13 @@ resource "kafka_acl" "a" {
 }
 `
 
+// acceptOutage lets the step [planFewerACLs] pass.
+const acceptOutage = `accept_risks = ["outage:*"]`
+
 func applicationSubjects() []subject {
 	return []subject{
-		{name: runningACLs, resources: applicationRules, activeGroups: 1},
-		{name: crowdedACLs, resources: applicationRules, activeGroups: 10},
+		{name: runningACLs, resources: applicationRules, settings: acceptOutage, activeGroups: 1},
+		{name: crowdedACLs, resources: applicationRules, settings: acceptOutage, activeGroups: 10},
 	}
 }
 

@@ -89,8 +89,7 @@ func builds() []table {
 		{name: "configs", format: withFloor, series: []series{row(100, []string{wholeTopics}, applyChanged).thrice()}},
 		{name: "balance", format: alone, series: []series{row(1000, []string{throttledBalance}, creation)}},
 		{name: "assignments", format: withFloor, series: []series{row(100, []string{layouts}, creation).thrice()}},
-		{name: "minimum", format: withFloor, series: []series{row(200, []string{lowerMinimum, checkedMinimum}, planChanged, applyChanged).thrice()}},
-		{name: "risks", format: withFloor, series: []series{row(1000, []string{checkedConfigs}, creation)}},
+		{name: "minimum", format: withFloor, series: []series{row(200, []string{lowerMinimum}, planChanged, applyChanged).thrice()}},
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
@@ -45,6 +46,22 @@ func resetConfigs(ctx context.Context, admin *kadm.Client, size int) error {
 	responses, err := admin.AlterTopicConfigsState(ctx, nil, names...)
 	for _, response := range responses {
 		err = errors.Join(err, response.Err)
+	}
+	return err
+}
+
+// resetCredentials deletes the credentials of [scramCredentials], because a create that replaces a password stops.
+func resetCredentials(ctx context.Context, admin *kadm.Client, size int) error {
+	var users []kadm.DeleteSCRAM
+	for i := range size {
+		users = append(users, kadm.DeleteSCRAM{User: name(i), Mechanism: kadm.ScramSha512})
+	}
+
+	responses, err := admin.AlterUserSCRAMs(ctx, users, nil)
+	for _, response := range responses {
+		if !errors.Is(response.Err, kerr.ResourceNotFound) {
+			err = errors.Join(err, response.Err)
+		}
 	}
 	return err
 }

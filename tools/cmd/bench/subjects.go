@@ -13,24 +13,22 @@ import (
 
 // Names of subjects.
 const (
-	topicsByCount  = "topic configs"
-	topicsByKey    = "topic configs, for_each"
-	brokers        = "broker configs"
-	layouts        = "assignments"
-	moreReplicas   = "added replicas"
-	checkedConfigs = "topic configs, all risks"
-	lowerMinimum   = "lower minimum"
-	checkedMinimum = "lower minimum, all risks"
-	wholeTopics    = "topics"
-	acls           = "ACLs"
-	moreACLs       = "ACLs next to 80,000"
-	quotas         = "quotas"
-	credentials    = "SCRAM credentials"
-	consumed       = "topic configs, one group each"
-	muchConsumed   = "topic configs, ten groups each"
-	twentySets     = "topic configs, 20 sets"
-	smallCluster   = "topics on 6 brokers"
-	largeCluster   = "topics on 60 brokers"
+	topicsByCount = "topic configs"
+	topicsByKey   = "topic configs, for_each"
+	brokers       = "broker configs"
+	layouts       = "assignments"
+	moreReplicas  = "added replicas"
+	lowerMinimum  = "lower minimum"
+	wholeTopics   = "topics"
+	acls          = "ACLs"
+	moreACLs      = "ACLs next to 80,000"
+	quotas        = "quotas"
+	credentials   = "SCRAM credentials"
+	consumed      = "topic configs, one group each"
+	muchConsumed  = "topic configs, ten groups each"
+	twentySets    = "topic configs, 20 sets"
+	smallCluster  = "topics on 6 brokers"
+	largeCluster  = "topics on 60 brokers"
 )
 
 // subjectNames are the names of all subjects.
@@ -129,7 +127,8 @@ resource "kafka_topic_assignment" "t" {
 }
 `
 
-const allRisks = `fail_on_risks = ["data_loss", "key_order", "lockout", "outage"]`
+// acceptUnread lets the step [planLower] pass.
+const acceptUnread = `accept_risks = ["unread_data_loss:bench-*"]`
 
 // newTopic begins the names of the topics that [newTopics] creates.
 const newTopic = "new-"
@@ -184,16 +183,14 @@ func knownSubjects() []subject {
 		{name: brokers, resources: brokerConfigs, fixed: true},
 		{name: layouts, resources: assignments, needsTopics: true, reset: resetReplicas},
 		{name: moreReplicas, resources: addedReplicas, needsTopics: true, reset: resetReplicas},
-		{name: checkedConfigs, resources: byCount, settings: allRisks, needsTopics: true, reset: resetConfigs},
-		{name: lowerMinimum, resources: minimums, needsTopics: true},
-		{name: checkedMinimum, resources: minimums, settings: allRisks, needsTopics: true},
+		{name: lowerMinimum, resources: minimums, needsTopics: true, reset: resetConfigs},
 		{name: wholeTopics, resources: newTopics, cleanUp: deleteTopics},
 		{name: acls, resources: accessRules, cleanUp: deleteACLs},
 		{name: quotas, resources: userQuotas},
-		{name: credentials, resources: scramCredentials},
+		{name: credentials, resources: scramCredentials, reset: resetCredentials},
 		{name: moreACLs, resources: accessRules, cleanUp: deleteACLs, otherACLs: 80_000},
-		{name: consumed, resources: byCount, needsTopics: true, own: topicConfigsOwn, groups: 1},
-		{name: muchConsumed, resources: byCount, needsTopics: true, own: topicConfigsOwn, groups: 10},
+		{name: consumed, resources: byCount, settings: acceptUnread, needsTopics: true, own: topicConfigsOwn, groups: 1},
+		{name: muchConsumed, resources: byCount, settings: acceptUnread, needsTopics: true, own: topicConfigsOwn, groups: 10},
 		{name: twentySets, resources: inTwentySets(byCount), needsTopics: true, own: topicConfigsOwn, logsIn: true},
 		{name: smallCluster, resources: newTopics, cleanUp: deleteTopics, fakeBrokers: 6, otherTopics: 9},
 		{name: largeCluster, resources: newTopics, cleanUp: deleteTopics, fakeBrokers: 60, otherTopics: 99},
