@@ -30,8 +30,6 @@ resource "kafka_topic_assignment" "orders" {
 }
 
 provider "kafka" {
-  fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]
-
   reassignment = {
     throttle_bytes_per_second = 5000000
     max_moves_per_broker      = 6

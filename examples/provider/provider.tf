@@ -11,9 +11,6 @@ terraform {
 provider "kafka" {
   bootstrap_servers = ["kafka-1.example.com:9092", "kafka-2.example.com:9092"]
 
-  # Fail the plan if a change would do harm. Without this line, the plan only warns.
-  fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]
-
   reassignment = {
     throttle_bytes_per_second = 52428800 # copy replicas at up to 50 MiB/s per broker
   }
@@ -36,7 +33,7 @@ resource "kafka_broker_config" "default" {
     "log.cleaner.backoff.ms" = "30000" # an idle log cleaner looks for work every 30 seconds
   }
 
-  # Without this line, the apply resets all other configs of the cluster default, such as its retention.
+  # Keep all other configs of the cluster default, such as its retention.
   unmanaged_keys = ["*"]
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // movesGuide has the steps for a follower that has deleted records.
-const movesGuide = `"Moves between brokers that differ" in the guide "Stop harmful changes"`
+const movesGuide = `"Moves between brokers that differ" in the guide "Rules for risk checks"`
 
 // wayOut has the remedy for harmful moves. Its zero value has none.
 //

@@ -8,7 +8,7 @@
 //	apply_test.go            applies, imports and validates them
 //	configs_test.go          compares the defaults of topic configs with those of Kafka
 //	guides_test.go           follows the README and "Get started", and compares their output
-//	firstexamples_test.go    checks that the first examples are complete, and fail on all risks
+//	firstexamples_test.go    checks that the first examples are complete, and that examples keep the default stops
 //	secrets_test.go          follows the steps that rotate Terraform's own password
 //	equalacls_test.go        follows the steps that merge equal ACLs
 //	permissions_test.go      checks that the ACLs of an apply include those of the risk checks

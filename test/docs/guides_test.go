@@ -47,7 +47,7 @@ func TestAccGuide_getStarted(t *testing.T) {
 	h.Cluster.WaitTopic(t, guideTopic, 6)
 }
 
-// The README shows the plan of its example, for a topic with one replica and one config.
+// The README shows the plan of its example, for a topic with one replica and one config. The line of its error passes.
 // TestAccDemo compares the second output.
 func TestAccGuide_readme(t *testing.T) {
 	configurations, outputs := codeOf(t, "README.md")
@@ -61,8 +61,13 @@ func TestAccGuide_readme(t *testing.T) {
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.cleaner.backoff.ms": "30000"})
 
 	w.Write("main.tf", configurations[0])
-	expectExcerpt(t, w.Run("apply", "-auto-approve").Succeeds().Text(), outputs[0])
-	h.ExpectConfigs(acctest.Topic(guideTopic), map[string]string{"max.message.bytes": "2097152"})
+	expectExcerpt(t, w.Run("apply", "-auto-approve").Exits(cli.Failed).Text(), outputs[0])
+	h.ExpectConfigs(acctest.Topic(guideTopic), map[string]string{"segment.bytes": "1048576"})
+
+	line := regexp.MustCompile(`"segment.bytes" = .*`).FindString(outputs[0])
+	w.Write("main.tf", strings.Replace(configurations[0], `"2097152"`, `"2097152", `+line, 1))
+	w.Run("apply", "-auto-approve").Succeeds()
+	h.ExpectConfigs(acctest.Topic(guideTopic), map[string]string{"max.message.bytes": "2097152", "segment.bytes": "1048576"})
 	h.ExpectConfigs(acctest.Broker(1), map[string]string{
 		"log.cleaner.backoff.ms": "30000", "log.cleaner.threads": "2", "my.plugin.password": acctest.Hidden,
 	})
@@ -74,7 +79,6 @@ func guideWorkspace(t *testing.T) (*acctest.Harness, *cli.Workspace) {
 	h := newCluster(t, guideTopic)
 
 	w := cli.New(t)
-	w.FailOnRisks()
 	w.Setenv("KAFKA_BOOTSTRAP_SERVERS", strings.Join(h.Requests.BootstrapServers(), ","))
 	w.Setenv("TF_VAR_plugin_password", guidePassword)
 	return h, w

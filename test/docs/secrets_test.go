@@ -41,7 +41,6 @@ func TestAccGuide_rotateOwnPassword(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	w.FailOnRisks()
 	w.Write("main.tf", cli.ProviderBlock(servers)+ownCredential)
 	w.Setenv("KAFKA_SASL_MECHANISM", testbed.ScramSHA512)
 	w.Setenv("KAFKA_SASL_USERNAME", "terraform")
@@ -54,10 +53,10 @@ func TestAccGuide_rotateOwnPassword(t *testing.T) {
 	w.Setenv("TF_VAR_password_version", "2")
 	w.Run("plan").Exits(1).Says("Risk: lockout:credential/terraform")
 
-	w.Setenv("KAFKA_ACCEPT_RISKS", "lockout:credential/terraform")
+	w.AcceptRisks("lockout:credential/terraform")
 	w.Run("apply", "-auto-approve").Succeeds()
 
-	w.Setenv("KAFKA_ACCEPT_RISKS", "")
+	w.AcceptRisks()
 	w.Setenv("KAFKA_SASL_PASSWORD", newPassword)
 	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
 }

@@ -100,8 +100,8 @@ func sensitiveAttributes(noun string) map[string]schema.Attribute {
 			MarkdownDescription: "Like `config`, for values that must not be in the state. To keep them out of a saved plan, take them from an " +
 				"ephemeral variable or resource. The provider writes them when you change " +
 				"`" + attrVersion + "`, when one of them is missing on the " + noun + ", or when you move a config here from " +
-				"another map. Terraform cannot detect other changes of the values. A null value resets the config, even with the same " +
-				"version, so give its variable no default.",
+				"another map. Terraform cannot detect other changes of the values. A null value would reset the config, even with the same " +
+				"version, so it stops the change as the risk `overwrite`.",
 		}, attrVersion: schema.Int64Attribute{
 			Optional:            true,
 			Validators:          []validator.Int64{int64validator.AlsoRequires(path.MatchRoot(attrWriteOnly))},
