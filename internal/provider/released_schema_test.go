@@ -17,8 +17,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/schemajson"
 )
 
-const lastRelease = "0267cbb6"
-
 // Nothing of the released schema disappears, changes its type or becomes required.
 func TestReleasedSchemaStays(t *testing.T) {
 	var current bytes.Buffer
@@ -26,10 +24,8 @@ func TestReleasedSchemaStays(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, release := range releasesWith(t, "schema.json") {
-		for _, change := range breakingChanges(releasedSchema(t, release), parseSchema(t, current.Bytes())) {
-			t.Errorf("Since %s: %s", release, change)
-		}
+	for _, change := range breakingChanges(releasedSchema(t), parseSchema(t, current.Bytes())) {
+		t.Errorf("Since the last release: %s", change)
 	}
 }
 
@@ -56,18 +52,23 @@ func TestBreakingChangesAreFound(t *testing.T) {
 		"function rebalance.result has another type":           func(s schema) { s.Functions["rebalance"].ReturnType = cty.Bool },
 		"function rebalance.argument 1 is missing":             func(s schema) { s.Functions["rebalance"].Parameters = nil },
 	} {
-		changed := releasedSchema(t, lastRelease)
+		changed := releasedSchema(t)
 		change(changed)
-		if got := breakingChanges(releasedSchema(t, lastRelease), changed); !slices.Contains(got, want) {
+		if got := breakingChanges(releasedSchema(t), changed); !slices.Contains(got, want) {
 			t.Errorf("The changes are %q, want %q", got, want)
 		}
 	}
 }
 
-// releasedSchema returns testdata/schema.json as a release had it, without descriptions.
-func releasedSchema(t *testing.T, release string) *tfjson.ProviderSchema {
+// releasedSchema returns testdata/schema.json as the last release had it. That release has passed the same test, so
+// its schema includes those of all earlier ones.
+func releasedSchema(t *testing.T) *tfjson.ProviderSchema {
 	t.Helper()
-	return parseSchema(t, []byte(releasedFile(t, release, "schema.json")))
+	releases := releasesWith(t, "schema.json")
+	if len(releases) > 1 {
+		t.Fatalf("The releases %q have a schema.json, want only the last one", releases)
+	}
+	return parseSchema(t, []byte(releasedFile(t, releases[0], "schema.json")))
 }
 
 func parseSchema(t *testing.T, text []byte) *tfjson.ProviderSchema {
