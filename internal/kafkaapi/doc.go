@@ -15,7 +15,8 @@
 //	records          offsets.go; writes.go: the latest timestamps; producers.go: transaction markers;
 //	                 selection.go: only some partitions
 //	stored history   logs.go: the offsets and sizes of logs; logranges.go: the offsets alone, for live rates
-//	ListOffsets      lookups.go sends it to the leaders; tiered.go: without overloading tiered storage
+//	ListOffsets      lookups.go sends it to the leaders; tiered.go: without overloading tiered storage;
+//	                 leaders.go: without waiting for a hung broker again
 //	groups           groups.go, sharegroups.go, streamsgroups.go; members.go: what the members of groups read
 //	transactions     transactions.go: the transactional IDs in use
 //	access           acls.go, aclprincipals.go, scram.go, quotas.go; confirm.go checks their writes, and users.go orders them

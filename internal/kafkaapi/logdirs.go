@@ -5,6 +5,7 @@ package kafkaapi
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -170,11 +171,27 @@ func (c *Client) describeLogDirs(ctx context.Context, callers []logDirsRequest) 
 	result := BrokerLogDirs{Broker: id, Err: err}
 	if err == nil {
 		result = logDirs(id, response)
+		result.Err = c.withheld(ctx, result.Err)
 	}
 	if slices.ContainsFunc(result.Dirs, LogDir.ReportsSpace) {
 		c.reportedSpace.Store(id, true)
 	}
 	return slices.Repeat([]BrokerLogDirs{result}, len(callers))
+}
+
+// withheld marks a denial of DescribeLogDirs as ErrUnsupported if the principal has the permission, so that no message
+// asks for it. Confluent Cloud offers the request and denies it to everyone.
+func (c *Client) withheld(ctx context.Context, err error) error {
+	denied, ok := errors.AsType[*Error](err)
+	if !ok || denied.Permission == "" {
+		return err
+	}
+	if may, _ := c.transport.MayDescribeCluster(ctx); !may {
+		return err
+	}
+
+	denied.Permission = ""
+	return fmt.Errorf("%w, although the principal may describe the cluster. %s: %w", denied, opDescribeLogDirs, ErrUnsupported)
 }
 
 // HasReportedSpace reports whether a broker has ever told this client its free space.

@@ -22,10 +22,11 @@ func (c *Client) LogRanges(ctx context.Context, topics []TopicDescription) map[R
 	ctx, cancel := context.WithTimeout(ctx, logRangesTimeout)
 	defer cancel()
 
+	leaders := c.NewLeaders(0)
 	var starts map[int32]*leaderCall
 	var asking sync.WaitGroup
-	asking.Go(func() { starts = c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest)) })
-	ends := c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest))
+	asking.Go(func() { starts = leaders.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest)) })
+	ends := leaders.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest))
 	asking.Wait()
 
 	ranges := map[Replica]LogRange{}

@@ -29,7 +29,7 @@ type LogReader struct {
 }
 
 // NewLogReader returns a reader that repeats its requests while a leader has just changed.
-func (c *Client) NewLogReader() *LogReader {
+func (c *Leaders) NewLogReader() *LogReader {
 	send := func(ctx context.Context, selected []selection) (found []TopicLogs) {
 		c.repeat(ctx, func() (again bool) {
 			topics := c.describeSelected(ctx, selected)
@@ -42,7 +42,7 @@ func (c *Client) NewLogReader() *LogReader {
 		return found
 	}
 
-	return &LogReader{batches: newOffsetsBatcher(c, send)}
+	return &LogReader{batches: newOffsetsBatcher(c.Client, send)}
 }
 
 // newOffsetsBatcher joins the calls of a reader that asks for the offsets of topics.
@@ -69,12 +69,12 @@ func (r *LogReader) Read(ctx context.Context, topics []string, only ...int32) []
 // History returns the logs of the topics with their first records of the last history.Period, in the same order. When
 // the context ends, it returns those that it has read. It does not ask again if a leader has changed.
 func (c *Client) History(ctx context.Context, topics []TopicDescription) []TopicLogs {
-	return c.readLogs(ctx, topics, sameTime(topics, time.Now().Add(-history.Period).UnixMilli()))
+	return c.NewLeaders(0).readLogs(ctx, topics, sameTime(topics, time.Now().Add(-history.Period).UnixMilli()))
 }
 
 // readLogs asks each leader on its own, so that one which hangs does not hold up the others. since has a timestamp for
 // each topic, or is nil.
-func (c *Client) readLogs(ctx context.Context, topics []TopicDescription, since map[string]int64) []TopicLogs {
+func (c *Leaders) readLogs(ctx context.Context, topics []TopicDescription, since map[string]int64) []TopicLogs {
 	byLeader := map[int32]*leaderLogs{}
 	var reading sync.WaitGroup
 	for leader, led := range splitByLeader(topics) {
@@ -123,7 +123,7 @@ type leaderLogs struct {
 
 // readLeaderLogs reads the sizes after the first offsets and before the last ones. Segments that go and records that
 // arrive in between can then only lower the bytes per offset.
-func (c *Client) readLeaderLogs(ctx context.Context, leader int32, topics []TopicDescription, since map[string]int64) leaderLogs {
+func (c *Leaders) readLeaderLogs(ctx context.Context, leader int32, topics []TopicDescription, since map[string]int64) leaderLogs {
 	var read leaderLogs
 	read.local = c.askSpecial(ctx, topics, earliestLocal, earliestLocalVersion)[leader]
 	if err := read.local.err; err != nil && !errors.Is(err, ErrUnsupported) {

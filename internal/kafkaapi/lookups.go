@@ -30,7 +30,7 @@ type leaderCall struct {
 }
 
 // askLeaders requests the offsets of the topics that have a time, from all leaders at once.
-func (c *Client) askLeaders(ctx context.Context, topics []TopicDescription, times map[string]int64) map[int32]*leaderCall {
+func (c *Leaders) askLeaders(ctx context.Context, topics []TopicDescription, times map[string]int64) map[int32]*leaderCall {
 	byLeader := map[int32][]lookup{}
 	for _, topic := range topics {
 		at, asked := times[topic.Name]
@@ -63,7 +63,7 @@ const (
 const debuggingReplica = -2
 
 // askLeader sends lookups to one broker, and repeats those that its reader of tiered storage has rejected.
-func (c *Client) askLeader(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
+func (c *Leaders) askLeader(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
 	direct, remote := c.splitRemote(ctx, lookups)
 	if err := c.listOffsets(ctx, leader, direct, into); err != nil {
 		return err
@@ -88,9 +88,12 @@ func (c *Client) askLeader(ctx context.Context, leader int32, lookups []lookup, 
 }
 
 // listOffsets sends the lookups in one request, and adds the response to into.
-func (c *Client) listOffsets(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
+func (c *Leaders) listOffsets(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
 	if len(lookups) == 0 {
 		return nil
+	}
+	if err := c.silenceOf(leader); err != nil {
+		return err
 	}
 
 	var request sarama.OffsetRequest
@@ -109,6 +112,11 @@ func (c *Client) listOffsets(ctx context.Context, leader int32, lookups []lookup
 		Message: listOffsetsMessage(&request), MinVersion: 1, To: transport.ToBroker(leader), Entities: len(topicsOfLookups(lookups)),
 	})
 	if err != nil {
+		if !slices.ContainsFunc(lookups, func(l lookup) bool { return l.at >= 0 }) {
+			c.noteSilence(leader, err)
+		} else if _, isSilent := SilentBroker(err); isSilent { // a lookup without a search shows whether the broker hangs
+			_ = c.listOffsets(ctx, leader, []lookup{{lookups[0].topic, lookups[0].partition, sarama.OffsetNewest}}, &sarama.OffsetResponse{})
+		}
 		return err
 	}
 
@@ -155,13 +163,17 @@ func listOffsetsMessage(r *sarama.OffsetRequest) transport.Message[*sarama.Offse
 }
 
 // askSpecial is askLeaders for a special timestamp. It sends frames, because sarama does not have their version.
-func (c *Client) askSpecial(ctx context.Context, topics []TopicDescription, at int64, version int16) map[int32]*leaderCall {
+func (c *Leaders) askSpecial(ctx context.Context, topics []TopicDescription, at int64, version int16) map[int32]*leaderCall {
 	calls := map[int32]*leaderCall{}
 
 	var sending sync.WaitGroup
 	for leader, request := range specialRequests(topics, at) {
-		call := &leaderCall{}
+		call := &leaderCall{err: c.silenceOf(leader)}
 		calls[leader] = call
+		if call.err != nil {
+			continue
+		}
+
 		sending.Go(func() {
 			message := newFrame[*kmsg.ListOffsetsResponse](opListOffsets, request)
 			message.MaxVersion = version
@@ -170,6 +182,8 @@ func (c *Client) askSpecial(ctx context.Context, topics []TopicDescription, at i
 			})
 			if call.err = err; err == nil {
 				call.response = asSarama(response)
+			} else if at == earliestLocal {
+				c.noteSilence(leader, err)
 			}
 		})
 	}

@@ -36,7 +36,7 @@ type TopicOffsets struct {
 // after ten calls with the same question it fetches the answers for the other topics. A call that names partitions reads
 // only these.
 type OffsetReader struct {
-	client  *Client
+	client  *Leaders
 	batches batching.Batcher[offsetsRequest, TopicOffsets]
 
 	mu sync.Mutex
@@ -63,7 +63,7 @@ const (
 )
 
 // NewOffsetReader returns a reader that has fetched nothing yet.
-func (c *Client) NewOffsetReader() *OffsetReader {
+func (c *Leaders) NewOffsetReader() *OffsetReader {
 	return &OffsetReader{
 		client:     c,
 		prefetched: map[int64]*batching.Prefetch[TopicOffsets]{},
@@ -129,14 +129,14 @@ func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.prefetched[maxAge] == nil {
-		r.prefetched[maxAge] = newTopicPrefetch(r.client, offsetsThreshold, maxNames, fetch)
+		r.prefetched[maxAge] = newTopicPrefetch(r.client.Client, offsetsThreshold, maxNames, fetch)
 	}
 	return r.prefetched[maxAge]
 }
 
 // FirstOffsetsAt returns the first offsets of the replicas on one broker, which may be a follower. It leaves out the
 // partitions that it cannot read, and returns the first of their errors.
-func (c *Client) FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error) {
+func (c *Leaders) FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error) {
 	var call leaderCall
 	call.err = c.listOffsets(ctx, broker, convert(partitions, func(p int32) lookup { return lookup{topic, p, replicaStart} }), &call.response)
 
@@ -154,7 +154,7 @@ func (c *Client) FirstOffsetsAt(ctx context.Context, broker int32, topic string,
 }
 
 // readOffsets repeats the requests for topics whose leaders have just changed.
-func (c *Client) readOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
+func (c *Leaders) readOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
 	found := make(map[string]TopicOffsets, len(requests))
 	todo := requests
 	c.repeat(ctx, func() bool {
@@ -178,7 +178,7 @@ func isNewLeader(err error) bool {
 }
 
 // requestOffsets sends one Metadata, and then asks each leader.
-func (c *Client) requestOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
+func (c *Leaders) requestOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
 	topics := c.describeSelected(ctx, convert(requests, func(r offsetsRequest) selection { return r.selection }))
 
 	var localTopics []TopicDescription

@@ -171,8 +171,8 @@ func TestErrorOfAWholeResponseIsReported(t *testing.T) {
 		t.Error(permission(err))
 	}
 	recorder.Next(int16(kmsg.DescribeLogDirs), ownAnswer(func(a *kmsg.DescribeLogDirsResponse) { a.ErrorCode = denied }))
-	if b := client.DescribeLogDirs(ctx, []int32{1}, TopicPartitions{topic: {0}})[0]; permission(b.Err) != "DESCRIBE on Cluster" {
-		t.Error(permission(b.Err))
+	if b := client.DescribeLogDirs(ctx, []int32{1}, TopicPartitions{topic: {0}})[0]; permission(b.Err) != "" || !errors.Is(b.Err, ErrUnsupported) {
+		t.Errorf("A principal that may describe the cluster gets %v", b.Err)
 	}
 }
 

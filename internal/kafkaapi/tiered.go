@@ -108,7 +108,7 @@ func (c *Client) splitRemote(ctx context.Context, lookups []lookup) (direct, rem
 }
 
 // listRemoteOffsets is listOffsets within maxRemoteLookups, which holds for all callers together.
-func (c *Client) listRemoteOffsets(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
+func (c *Leaders) listRemoteOffsets(ctx context.Context, leader int32, lookups []lookup, into *sarama.OffsetResponse) error {
 	turn := c.remoteReads.turnOf(leader)
 	for chunk := range slices.Chunk(lookups, maxRemoteLookups) {
 		select {

@@ -40,11 +40,11 @@ type WriteReader struct {
 }
 
 // NewWriteReader returns a reader for which records are recent if they are at most window old.
-func (c *Client) NewWriteReader(window time.Duration) *WriteReader {
+func (c *Leaders) NewWriteReader(window time.Duration) *WriteReader {
 	send := func(ctx context.Context, selected []selection) []TopicWrites {
 		return c.readWrites(ctx, selected, window)
 	}
-	return &WriteReader{batches: newOffsetsBatcher(c, send)}
+	return &WriteReader{batches: newOffsetsBatcher(c.Client, send)}
 }
 
 // Read returns a result for each topic, in the same order. If the call names partitions, it reads only these.
@@ -57,7 +57,7 @@ func (r *WriteReader) Read(ctx context.Context, topics []string, only ...int32) 
 }
 
 // readWrites repeats the requests while a leader has just changed.
-func (c *Client) readWrites(ctx context.Context, selected []selection, window time.Duration) []TopicWrites {
+func (c *Leaders) readWrites(ctx context.Context, selected []selection, window time.Duration) []TopicWrites {
 	var found []TopicWrites
 	c.repeat(ctx, func() (again bool) {
 		topics := c.describeSelected(ctx, selected)

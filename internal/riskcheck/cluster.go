@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
-// cluster has the methods of kafkaapi.Client that the readers call. None of them writes. Tests have a cluster in memory.
+// cluster has the methods of kafkaapi.Leaders that the readers call. None of them writes. Tests have a cluster in memory.
 type cluster interface {
 	Cluster(ctx context.Context) (kafkaapi.Cluster, error)
 	Features(ctx context.Context) (map[string]int16, error)
@@ -57,12 +57,12 @@ type topicReader[Fact any] interface {
 }
 
 // realCluster is a client that returns its readers as interfaces.
-type realCluster struct{ *kafkaapi.Client }
+type realCluster struct{ *kafkaapi.Leaders }
 
-func (c realCluster) NewOffsetReader() offsetReader { return c.Client.NewOffsetReader() }
+func (c realCluster) NewOffsetReader() offsetReader { return c.Leaders.NewOffsetReader() }
 
 func (c realCluster) NewWriteReader(window time.Duration) topicReader[kafkaapi.TopicWrites] {
-	return c.Client.NewWriteReader(window)
+	return c.Leaders.NewWriteReader(window)
 }
 
-func (c realCluster) NewLogReader() topicReader[kafkaapi.TopicLogs] { return c.Client.NewLogReader() }
+func (c realCluster) NewLogReader() topicReader[kafkaapi.TopicLogs] { return c.Leaders.NewLogReader() }

@@ -20,7 +20,7 @@
 //	layers.go         described configs as the levels of risk.Inheritance
 //	inheritance.go    the values that one topic inherits from each of its brokers
 //	movedtopics.go    the values that topics inherit from the brokers of their moves
-//	silent.go         the brokers that the moves of an apply do not wait for again
+//	silent.go         the brokers that the checks do not wait for again
 //	followers.go      whether a follower that is to lead has deleted records already
 //	alltopics.go      the names, configs and partitions of all topics
 //	records.go        offsets and sizes; loss.go reads as many facts as a loss of records needs

@@ -64,6 +64,8 @@ type Settings struct {
 	// IsOnePlan reports whether the error of one resource certainly stops all others, so that they need not repeat it.
 	// Without it, they do.
 	IsOnePlan func() bool
+	// IsApply says that the facts serve the writes of an apply, which can take hours.
+	IsApply bool
 	// HasCreated reports whether this apply has created a topic. It is nil in a plan.
 	HasCreated func(ctx context.Context, topic string) bool
 	// HasMoved reports whether this apply has begun to change the replicas of a topic. It is nil in a plan.
@@ -74,7 +76,7 @@ type Settings struct {
 func NewFacts(kafka *kafkaapi.Client, settings Settings) *Facts {
 	f := &Facts{settings: settings, changes: new(plannedChanges)}
 	if kafka != nil { // a nil pointer in an interface is not nil
-		f.kafka = realCluster{kafka}
+		f.kafka = realCluster{kafka.NewLeaders(askLeadersAgainAfter(settings))}
 	}
 	return f
 }

@@ -39,9 +39,11 @@ func (f *Facts) Records(ctx context.Context, topic string, only ...int32) risk.R
 
 // notRead returns why a fact is missing and what to do, empty without an error.
 func notRead(err error) risk.Reason {
-	switch {
+	switch broker, isSilent := kafkaapi.SilentBroker(err); {
 	case err == nil:
 		return risk.Reason{}
+	case isSilent:
+		return ReasonOf(err, diagnostics.Reason(err, nil)+" "+silenceRemedy(broker))
 	case errors.Is(err, kafkaapi.ErrNoLeader):
 		return ReasonOf(err, diagnostics.Explain(err, "Start the brokers that are down, and plan again."))
 	case errors.Is(err, kafkaapi.ErrUnsupported):

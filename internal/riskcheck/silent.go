@@ -4,6 +4,8 @@ package riskcheck
 
 import (
 	"context"
+	"fmt"
+	"math"
 	"sync"
 	"time"
 
@@ -12,6 +14,21 @@ import (
 
 // quickFailure is the time within which a broker that is down fails a request. It can be asked again at no cost.
 const quickFailure = time.Second
+
+// askLeadersAgainAfter returns how long the checks do without the offsets of a broker that has let them time out. A plan
+// never asks it again, because a stopped plan has to run once more anyway. An apply can outlast the fault.
+func askLeadersAgainAfter(settings Settings) time.Duration {
+	if settings.IsApply {
+		return maxFactAge
+	}
+	return math.MaxInt64
+}
+
+// silenceRemedy replaces the advice to wait longer, which would delay each further try during an incident.
+func silenceRemedy(broker int32) string {
+	return fmt.Sprintf("Check broker %d. If it hangs and the change is urgent, shorten request_timeout, so that the next try waits less. "+
+		"A longer timeout helps only if the broker is slow.", broker)
+}
 
 // layersUnlessSilent is sharedLayers for the check of moves, which can do without a broker. In an apply, it does not ask
 // one again that has kept it waiting, or each move would wait for the same timeout.

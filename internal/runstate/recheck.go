@@ -151,7 +151,7 @@ const notCheckedSummary = "Risk of a write was not checked"
 func (r *Run) ApplyFacts() *riskcheck.ApplyFacts {
 	return r.Plan().applyFacts.Value(func() *riskcheck.ApplyFacts {
 		settings := r.riskSettings()
-		settings.HasCreated = r.HasCreated
+		settings.IsApply, settings.HasCreated = true, r.HasCreated
 		settings.HasMoved = func(topic string) bool {
 			replicas := r.Managed(AssignmentKey(topic))
 			return replicas.IsWritten || replicas.isRebalanced

@@ -72,7 +72,7 @@ var factRequests = map[kmsg.Key]factRequest{
 }
 
 func readOffsets(ctx context.Context, kafka *kafkaapi.Client, topic string) error {
-	return kafka.NewOffsetReader().All(ctx, topic).Err
+	return kafka.NewLeaders(0).NewOffsetReader().All(ctx, topic).Err
 }
 
 func readProducers(ctx context.Context, kafka *kafkaapi.Client, topic string) error {
