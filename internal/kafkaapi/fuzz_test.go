@@ -71,7 +71,7 @@ func requests(c *Client) map[kmsg.Key]func(context.Context) error {
 		kmsg.DescribeTransactions:      func(ctx context.Context) error { _, err := c.LastTransactions(ctx, 1, []string{"orders"}); return err },
 		kmsg.ListOffsets: func(ctx context.Context) error {
 			topic := TopicDescription{Name: "orders", Partitions: []PartitionDescription{{Leader: 1}}}
-			_, err := offsetsOf(topic, c.askLeaders(ctx, []TopicDescription{topic}, map[string]int64{"orders": 0}))
+			_, err := offsetsOf(topic, c.NewLeaders(0).askLeaders(ctx, []TopicDescription{topic}, map[string]int64{"orders": 0}))
 			return err
 		},
 		kmsg.DescribeProducers: func(ctx context.Context) error {
