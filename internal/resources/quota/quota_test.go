@@ -254,11 +254,11 @@ func TestEveryDeclaredQuotaExistsAfterAnApply(t *testing.T) {
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	user := func(i int) values { return values{"user": fmt.Sprint(t.Name(), i)} }
 	h.Shift(kafkaQuota, func(i int, after bool) values {
-		return declare(user(i), values{"producer_byte_rate": map[bool]int{false: 100, true: 200}[after] + i})
+		return declare(user(i), values{"producer_byte_rate": map[bool]int{false: 1000, true: 2000}[after] + i})
 	}, func(i int, exists bool) {
 		want := quotas{}
 		if exists {
-			want["producer_byte_rate"] = float64(200 + i)
+			want["producer_byte_rate"] = float64(2000 + i)
 		}
 		expect(t, h, user(i), want)
 	})
