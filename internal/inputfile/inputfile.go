@@ -5,7 +5,6 @@
 package inputfile
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -52,29 +51,15 @@ func (l Limit) Read(path string) ([]byte, error) {
 		return nil, &TooLargeError{Path: path, Limit: l}
 	}
 
-	// A pipe has no size, so it comes in parts. One growing buffer would take several times the limit.
-	var parts [][]byte
-	rest := io.LimitReader(file, int64(l)+1)
-	for size, total := info.Size()+1, 0; ; size = partSize {
-		part := make([]byte, size)
-		n, err := io.ReadFull(rest, part)
-		parts, total = append(parts, part[:n]), total+n
-
-		switch {
-		case total > int(l):
-			return nil, &TooLargeError{Path: path, Limit: l}
-		case err == nil:
-		case !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
-			return nil, err
-		case len(parts) == 1:
-			return parts[0], nil
-		default:
-			return bytes.Join(parts, nil), nil
-		}
+	content, err := io.ReadAll(io.LimitReader(file, int64(l)+1)) // A pipe has no size.
+	if err != nil {
+		return nil, err
 	}
+	if len(content) > int(l) {
+		return nil, &TooLargeError{Path: path, Limit: l}
+	}
+	return content, nil
 }
-
-const partSize = 1 << 20
 
 // Check returns a [*TooLargeError] or nil for a file that a library is going to read. It leaves other errors to
 // that library, and does not read a pipe, whose content would be gone.

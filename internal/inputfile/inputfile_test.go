@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-const limit Limit = 3 * partSize
+const limit Limit = 3 << 20
 
 func regularFile(t *testing.T, content []byte) string {
 	t.Helper()
@@ -44,7 +44,7 @@ func pipe(t *testing.T, content []byte) string {
 
 func TestFilesAreReadUpToTheLimit(t *testing.T) {
 	for kind, create := range map[string]func(*testing.T, []byte) string{"file": regularFile, "pipe": pipe} {
-		for _, size := range []Limit{0, 1, partSize + 1, limit, limit + 1, 3 * limit} {
+		for _, size := range []Limit{0, 1, limit / 2, limit, limit + 1, 3 * limit} {
 			t.Run(fmt.Sprint(kind, " of ", size), func(t *testing.T) {
 				content := bytes.Repeat([]byte("abcdefg"), int(size)/7+1)[:size]
 				path := create(t, content)
