@@ -25,6 +25,9 @@ type run struct {
 	inProgress   []write
 	// begun has all moves that have reached the cluster, whatever has become of them.
 	begun moves
+	// isReset has the entities whose destroy has reset configs.
+	isReset           map[acctest.Entity]bool
+	acceptsOverwrites bool
 }
 
 // fate says what becomes of a write.
@@ -80,6 +83,7 @@ func (r *run) fated() state {
 func newRun(t *testing.T, s *scenario) *run {
 	t.Logf("Topics: %+v\nConfigs: %v\nResources: %v", s.topics, s.start, s.resources)
 	r := &run{scenario: s, t: t, cluster: startCluster(t, s), now: s.initial(), without: s.initial(), begun: moves{}}
+	r.isReset = map[acctest.Entity]bool{}
 	r.tf = acctest.New(t, acctest.Values{"bootstrap_servers": r.cluster.addresses[:1], "plan_validation": "off"})
 
 	planning := sync.OnceValue(r.tf.Walk)
@@ -89,8 +93,6 @@ func newRun(t *testing.T, s *scenario) *run {
 			planning().Import(res.state, cmp.Or(res.entity.Name, "default")).NoErrors(t)
 		}
 	}
-
-	r.tf.Provider["fail_on_risks"] = []string{"data_loss", "outage", "lockout", "key_order"}
 	return r
 }
 
@@ -109,6 +111,12 @@ func (r *run) planWithoutReview() {
 	r.tf.Provider["accept_risks"] = []string{"*:*"}
 	r.plan().NoErrors(r.t)
 	delete(r.tf.Provider, "accept_risks")
+}
+
+// acceptOverwrites lets only a harm stop the apply. Most creates that do one would otherwise stop for their resets alone,
+// so a test would not notice that the harm was missed.
+func (r *run) acceptOverwrites() {
+	r.tf.Provider["accept_risks"], r.acceptsOverwrites = []string{"overwrite:*"}, true
 }
 
 var proposal = regexp.MustCompile(`add "([^"@]+)[^"]*" to accept_risks`)
@@ -238,6 +246,9 @@ func (r *run) end(w write) {
 // complete makes all brokers show a write.
 func (r *run) complete(w write) {
 	r.now = r.now.after(w)
+	if w.of.writesConfigs() && w.of.to == nil {
+		r.isReset[w.of.entity] = true
+	}
 	r.cluster.show(w.of.entity, w.change, allBrokers)
 	r.cluster.showReplicas(r.now.topics)
 }

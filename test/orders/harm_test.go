@@ -145,19 +145,23 @@ func arrives(before, after partition, broker int32) bool {
 	return !slices.Contains(before.replicas, broker) || broker == after.leader() && broker != before.leader()
 }
 
-// damages judges one replica. Clients knew the values of the leader, so those count if the partition arrives at a broker.
-// Each replica deletes by itself, but only a leader rejects records. A limit that rejects full batches is that damage
-// alone, whatever the size of the stored records.
+// sourceOf returns the broker with the former values of a replica. Clients knew the values of the leader, so those count
+// if the partition arrives at a broker.
+func sourceOf(from, to state, id partitionID, broker int32) int32 {
+	if before := from.topics.partition(id); arrives(before, to.topics.partition(id), broker) {
+		return before.leader()
+	}
+	return broker
+}
+
+// damages judges one replica. Each replica deletes by itself, but only a leader rejects records. A limit that rejects
+// full batches is that damage alone, whatever the size of the stored records.
 func damages(from, to state, id partitionID, broker int32) (found []damage) {
 	if broker == downBroker {
 		return nil
 	}
 
-	before, p, source := from.topics.partition(id), to.topics.partition(id), broker
-	if arrives(before, p, broker) {
-		source = before.leader()
-	}
-
+	p, source := to.topics.partition(id), sourceOf(from, to, id, broker)
 	was, will := from.configs.effective(id.topic, source), to.configs.effective(id.topic, broker)
 	leads := broker == p.leader()
 	lacksReplicas := func(v values) bool { return int64(len(p.inSync())) < min(v.number(minInSync), int64(len(p.replicas))) }

@@ -45,8 +45,8 @@ func eachSeed(t *testing.T, cases string, try func(*testing.T, *scenario) int64)
 	}
 }
 
-// expectNamed fails the test unless each harm has its risk.
-func expectNamed(t *testing.T, found []harm, ids []string) {
+// expectNamed fails the test unless each finding has its risk.
+func expectNamed[T finding](t *testing.T, found []T, ids []string) {
 	t.Helper()
 	for _, h := range found {
 		if !slices.ContainsFunc(ids, h.isNamedBy) {
@@ -71,6 +71,14 @@ func TestPlanReportsTheHarmOfEachOrder(t *testing.T) {
 
 		byMoves := s.harmsOfMoves()
 		expectNamed(t, slices.Concat(s.harmsOfConfigs(), byMoves), ids)
+
+		overwritten := s.overwritesOfConfigs()
+		expectNamed(t, overwritten, ids)
+		for _, id := range ids {
+			if strings.HasPrefix(id, "overwrite:") && !slices.ContainsFunc(overwritten, func(o overwrite) bool { return o.hasID(id) }) {
+				t.Fatalf("The plan has %s, and no order makes such an overwrite:\n%s", id, errs)
+			}
+		}
 
 		for _, e := range errs {
 			if !proposal.MatchString(e.Detail) || strings.Contains(e.Summary, "not checked") {
@@ -118,12 +126,13 @@ func TestApprovedApplyPasses(t *testing.T) {
 
 		r.finish(allWrites)
 		expectNamed(t, harms(s.initial(), r.now), entries)
+		expectNamed(t, s.overwritesOfConfigs(), entries)
 		return beside
 	})
 }
 
-// The apply has no entry of accept_risks, so each harm of a write that it judges must stop that write, whatever becomes
-// of the writes in progress.
+// Each harm of a write that the apply judges must stop that write, whatever becomes of the writes in progress. So must
+// each overwrite, unless the apply accepts those.
 func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 	eachSeed(t, "stops", func(t *testing.T, s *scenario) (stops int64) {
 		for _, res := range s.resources {
@@ -132,6 +141,9 @@ func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 
 		r := newRun(t, s)
 		r.planWithoutReview()
+		if s.oneIn(2) {
+			r.acceptOverwrites()
+		}
 
 		for _, res := range s.resources {
 			if res.writesConfigs() && s.oneIn(3) {
@@ -143,9 +155,9 @@ func TestApplyStopsExactlyTheHarmThatItsPlanMayHaveMissed(t *testing.T) {
 		defer r.finish(allWrites)
 		for _, res := range shuffled(s, s.resources) {
 			r.makeRoom(res)
-			var found []harm
+			var found []finding
 			for _, present := range r.outcomes() {
-				found = append(found, r.unreviewedHarms(res, present)...)
+				found = append(found, r.reasonsToStop(res, present)...)
 			}
 
 			switch isWritten, errs := r.begin(walk, res); {
@@ -169,19 +181,20 @@ func TestWriteThatFailsProtectsNothing(t *testing.T) {
 		s.handOver()
 		r := newRun(t, s)
 		r.planWithoutReview()
+		r.acceptOverwrites()
 
 		walk, hoped := r.tf.ApplyWalk(), s.initial()
 		defer r.finish(allWrites)
 		for _, res := range s.resources {
 			r.makeRoom(res)
-			found, change := r.unreviewedHarms(res, r.fated()), difference(s.start[res.entity], res.to)
+			found, change := r.reasonsToStop(res, r.fated()), difference(s.start[res.entity], res.to)
 
 			switch isWritten, _ := r.begin(walk, res); {
 			case isWritten && len(found) > 0:
 				t.Fatalf("The write was not stopped for %q", found)
 			case isWritten:
 				hoped.configs = hoped.configs.with(res.entity, change)
-			case len(found) > 0 && len(r.unreviewedHarms(res, hoped)) == 0:
+			case len(found) > 0 && len(r.reasonsToStop(res, hoped)) == 0:
 				stops++
 			}
 		}
@@ -200,6 +213,7 @@ func TestWriteWithoutOutcomeStaysInProgress(t *testing.T) {
 
 	r := newRun(t, s)
 	r.planWithoutReview()
+	r.acceptOverwrites()
 	walk := r.tf.ApplyWalk()
 
 	ctx, timeOut := context.WithCancel(t.Context())

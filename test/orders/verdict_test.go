@@ -3,9 +3,23 @@
 package orders_test
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 )
+
+// finding is a harm or an overwrite.
+type finding interface {
+	fmt.Stringer
+	isNamedBy(id string) bool
+}
+
+func findings[T finding](some []T) (all []finding) {
+	for _, one := range some {
+		all = append(all, one)
+	}
+	return all
+}
 
 // worlds returns the configs after each subset of the resources.
 func (s *scenario) worlds() []world {
@@ -52,10 +66,41 @@ func (s *scenario) harmsOfMove(res *resource) (found []harm) {
 	})
 }
 
-// unreviewedHarms returns the harms that a resource would do both to the present state and to that without the apply.
-// The part of an update or a destroy that replaces values of the state is approved, and counts as made. So is the move
-// of an update.
-func (r *run) unreviewedHarms(res *resource, present state) []harm {
+// overwritesOfConfigs returns the overwrites that some order of the resources makes before any move.
+func (s *scenario) overwritesOfConfigs() (found []overwrite) {
+	for _, res := range s.resources {
+		found = append(found, res.undeclared(s.start)...)
+	}
+	for _, w := range s.worlds() {
+		found = append(found, overwrites(s.initial(), state{w, s.topics})...)
+	}
+	return found
+}
+
+// reasonsToStop returns the harms and the overwrites for which an apply has to stop a resource. A create after a reset
+// of its entity has none, because a stop would leave the entity bare.
+func (r *run) reasonsToStop(res *resource, present state) (found []finding) {
+	if res.writesConfigs() && res.isCreate() && r.isReset[res.entity] {
+		return nil
+	}
+
+	c := r.compare(res, present)
+	if r.acceptsOverwrites {
+		return findings(c.harms())
+	}
+	return slices.Concat(findings(c.harms()), findings(c.overwrites()), findings(res.undeclared(present.configs)))
+}
+
+// comparison has the result of a resource, and the two states with which an apply compares it: the present one, and that
+// without the apply. Only what the result does to both counts.
+type comparison struct {
+	former, present, result state
+	writesConfigs           bool
+}
+
+// compare counts the approved part of a resource as made: that of an update or a destroy which replaces values of the
+// state, and the move of an update.
+func (r *run) compare(res *resource, present state) comparison {
 	result, former := present, r.without
 
 	switch e := res.entity; {
@@ -71,11 +116,28 @@ func (r *run) unreviewedHarms(res *resource, present state) []harm {
 	case res.isCreate():
 		result.topics = present.topics.with(res.moves)
 	}
+	return comparison{former, present, result, res.writesConfigs()}
+}
 
-	toFormer := harms(former, result)
-	if res.writesConfigs() {
-		// A follower that has become the leader also keeps the values that it had itself.
-		toFormer = append(toFormer, harms(former, state{result.configs, former.topics})...)
+// beforeMoves is the result with the former replicas. A follower that has become the leader also keeps the values that
+// it had itself.
+func (c comparison) beforeMoves() state { return state{c.result.configs, c.former.topics} }
+
+func (c comparison) harms() []harm {
+	toFormer := harms(c.former, c.result)
+	if c.writesConfigs {
+		toFormer = append(toFormer, harms(c.former, c.beforeMoves())...)
 	}
-	return slices.DeleteFunc(harms(present, result), func(h harm) bool { return !slices.Contains(toFormer, h) })
+	return slices.DeleteFunc(harms(c.present, c.result), func(h harm) bool { return !slices.Contains(toFormer, h) })
+}
+
+// overwrites also has those for which a write uncovers the reset of an earlier one.
+func (c comparison) overwrites() []overwrite {
+	if !c.writesConfigs {
+		return nil
+	}
+
+	toPresent := shortenings(c.present, c.result)
+	return slices.DeleteFunc(slices.Concat(overwrites(c.former, c.result), overwrites(c.former, c.beforeMoves())),
+		func(o overwrite) bool { return !slices.Contains(toPresent, o.shortening) })
 }
