@@ -47,7 +47,7 @@ func TestPlanOfADemotionBesideAMove(t *testing.T) {
 			w := decided(t, c, g)
 			said := w.summary(conditions{})
 			if strings.Join(w.shortfalls, " ") != tt.want || (said.Summary() == planSummary) != (tt.want == "") ||
-				strings.Contains(said.Detail(), "still lead") {
+				strings.Contains(said.Detail(), "still lead") != (len(former) == 1) {
 				t.Errorf("%s, from %v: %s\n%s", name, former, said.Summary(), said.Detail())
 			}
 			expectSays(t, w, conditions{}, "Apply waits for them", "The table leaves out what the apply does with them afterwards.")
@@ -63,6 +63,12 @@ func TestDemotionBlamesNoCordonThatEndsWithAnEmptiedBroker(t *testing.T) {
 
 	g.Cordoned = []int32{3}
 	expectSays(t, decided(t, gainingReplica(1, 2), g), conditions{}, remain+placement.ByCordon.String())
+}
+
+// The copy is not in sync yet, and the same plan may revert it in the resource of the topic.
+func TestPlanNamesALeaderWhoseSuccessorIsStillBeingCopied(t *testing.T) {
+	expectSays(t, decided(t, gainingReplica(1), demoting(1)), conditions{},
+		"still lead 1 partition", "go offline if their broker stops before another replica is in sync")
 }
 
 // The new replica cannot lead either.

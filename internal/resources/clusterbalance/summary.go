@@ -211,7 +211,7 @@ func (w *work) notes(c conditions) (notes []string) {
 		if p.size < 0 {
 			unknownSizes++
 		}
-		if w.isDemoted(w.nextLeader(p)) && w.successor(p) < 0 {
+		if w.isDemoted(w.nextLeader(p)) && !slices.ContainsFunc(w.next(p), func(id int32) bool { return w.mayLead(p, id) }) {
 			lastCopies++
 		}
 	}
@@ -230,7 +230,8 @@ func (w *work) notes(c conditions) (notes []string) {
 	}
 	if lastCopies > 0 {
 		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s without a healthy replica on another broker "+
-			"that may lead. Those can go offline when you stop these brokers.", display.Count(lastCopies, "partition")))
+			"that may lead. These partitions go offline if their broker stops before another replica is in sync.",
+			display.Count(lastCopies, "partition")))
 	}
 	if absent := w.absentBrokers(); len(absent) > 0 {
 		notes = append(notes, fmt.Sprintf("The configuration names %s, which the cluster shows neither as live nor with "+
