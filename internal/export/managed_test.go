@@ -62,12 +62,10 @@ func readACL(principal, topic string) object {
 
 func TestManaged_stateOfMongeyInEachEncoding(t *testing.T) {
 	for name, in := range map[string]encoding.Encoding{
-		"UTF-8":                   unicode.UTF8,
-		"UTF-8 with a mark":       unicode.UTF8BOM,
-		"UTF-16LE":                unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
-		"UTF-16BE":                unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
-		"UTF-16LE without a mark": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
-		"UTF-16BE without a mark": unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+		"UTF-8":             unicode.UTF8,
+		"UTF-8 with a mark": unicode.UTF8BOM,
+		"UTF-16LE":          unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
+		"UTF-16BE":          unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 	} {
 		t.Run(name, func(t *testing.T) {
 			expectManaged(t, save(t, mongeyState(t, in)),
@@ -137,6 +135,9 @@ func TestManaged_otherFiles(t *testing.T) {
 		save(t, mongeyState(t, charmap.Windows1252)):                                           errEncoding,
 		save(t, `{"lineage": "x", "encrypted_data": "canary-", "encryption_version": "v0"}`):   errEncrypted,
 		save(t, `{"format_version": "1.2", "planned_values": {}, "variables": "canary-plan"}`): errPlan,
+
+		save(t, mongeyState(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM))): errEncoding,
+		save(t, "\x00{\x00}"): errEncoding,
 
 		save(t, `null`):           errFormat,
 		save(t, `{}`):             errFormat,

@@ -24,7 +24,7 @@ import (
 var (
 	errDirectory = errors.New("it is a directory")
 	errEmpty     = errors.New("it is empty")
-	errEncoding  = errors.New("it is not text in UTF-8 or UTF-16")
+	errEncoding  = errors.New("it is not text in UTF-8, or in UTF-16 with a byte order mark")
 	errCut       = errors.New("its JSON is cut off")
 	errNotJSON   = errors.New("it is not valid JSON")
 	errEncrypted = errors.New("it is encrypted")
@@ -91,20 +91,8 @@ func readText(path string) ([]byte, error) {
 		return nil, err
 	}
 
-	if utf8.Valid(raw) && bytes.IndexByte(raw, 0) < 0 {
-		return bytes.TrimPrefix(raw, []byte("\ufeff")), nil // without a copy of a large file
-	}
-
-	// JSON begins with an ASCII character, so its zero byte shows UTF-16 that has no mark.
-	var unmarked transform.Transformer = transform.Nop
-	switch bytes.IndexByte(raw, 0) {
-	case 0:
-		unmarked = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-	case 1:
-		unmarked = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-	}
-	text, _, err := transform.Bytes(unicode.BOMOverride(unmarked), raw)
-	if err != nil {
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw)
+	if err != nil || bytes.IndexByte(text, 0) >= 0 {
 		return nil, errEncoding
 	}
 	return text, nil
