@@ -118,10 +118,12 @@ func providerBlock(clusterID string, secrets []string, patterns ...string) file 
 // can have only once, or a provider block for Kafka. It is empty if there is none.
 func configuresProviders(dir string) (string, error) {
 	found, err := provider.FindBlocks(dir)
-	if err != nil {
-		return "", fmt.Errorf("%w. Choose another directory with -dir", err)
+	name := cmp.Or(found.RequiredProviders, found.Provider)
+	if name == "" && err != nil {
+		return "", fmt.Errorf("cannot check whether the directory has a provider block: %w. "+
+			"Put required_providers into a smaller file, or choose another directory with -dir", err)
 	}
-	return cmp.Or(found.RequiredProviders, found.Provider), nil
+	return name, nil
 }
 
 // write writes a file as a whole or not at all.

@@ -21,8 +21,10 @@ const (
 	// Credentials are certificates, keystores, tokens, and the files of Kerberos and AWS. The bundle of all public
 	// CAs has about 200 KiB.
 	Credentials Limit = 16 << 20
-	// Terraform are states and configuration files.
+	// Terraform are states.
 	Terraform Limit = 256 << 20
+	// Configuration are the files that are parsed as HCL, which takes about a hundred times their size in memory.
+	Configuration Limit = 1 << 20
 )
 
 // TooLargeError means that a file exceeds its limit.

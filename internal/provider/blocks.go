@@ -28,9 +28,9 @@ type Blocks struct {
 	RequiredProviders string
 }
 
-// FindBlocks looks through the configuration files of a directory. It skips those that it cannot open, and returns
-// an error only for one that is too large.
-func FindBlocks(dir string) (found Blocks, err error) {
+// FindBlocks looks through the configuration files of a directory. It skips those that it cannot open. If one is too
+// large to parse, it returns that error with the blocks of the others.
+func FindBlocks(dir string) (found Blocks, skipped error) {
 	entries, _ := os.ReadDir(filepath.Clean(dir)) // A directory that cannot be read shows no blocks.
 	for _, entry := range entries {
 		name := entry.Name()
@@ -38,9 +38,10 @@ func FindBlocks(dir string) (found Blocks, err error) {
 			continue
 		}
 
-		text, err := inputfile.Terraform.Read(filepath.Join(dir, name))
+		text, err := inputfile.Configuration.Read(filepath.Join(dir, name))
 		if tooLarge, ok := errors.AsType[*inputfile.TooLargeError](err); ok {
-			return found, tooLarge
+			skipped = tooLarge
+			continue
 		}
 
 		hasProvider, hasRequired := blocksIn(name, text)
@@ -51,24 +52,13 @@ func FindBlocks(dir string) (found Blocks, err error) {
 			found.RequiredProviders = cmp.Or(found.RequiredProviders, name)
 		}
 	}
-	return found, nil
+	return found, skipped
 }
 
-// maxParsed is the size up to which a file is parsed, which takes about a hundred times its size in memory.
-const maxParsed = 1 << 20
+var configurationFile = regexp.MustCompile(`\.(tf|tofu)(\.json)?$`)
 
-var (
-	configurationFile = regexp.MustCompile(`\.(tf|tofu)(\.json)?$`)
-	providerStart     = regexp.MustCompile(`provider\s+"?kafka"?\s*\{|"provider"\s*:[\s\[]*\{\s*"kafka"`)
-	requiredStart     = regexp.MustCompile(`required_providers("\s*:[\s\[]*|\s*)\{`)
-)
-
-// blocksIn reports which of the blocks a file has. In a large file, a block in a comment counts too.
+// blocksIn reports which of the blocks a file has.
 func blocksIn(name string, text []byte) (hasProvider, hasRequired bool) {
-	if len(text) > maxParsed {
-		return providerStart.Match(text), requiredStart.Match(text)
-	}
-
 	// After an error, a file has the blocks that are valid.
 	var file *hcl.File
 	if filepath.Ext(name) == ".json" {
