@@ -15,7 +15,7 @@ workflows:
             command: printenv KAFKA_PLAN_PASSWORD
         - env:
             name: KAFKA_FAIL_ON_RISKS
-            value: data_loss,outage,lockout,key_order
+            value: outage,lockout
         - env:
             name: KAFKA_PROTECTED_PRINCIPALS
             value: User:terraform-apply
@@ -35,7 +35,7 @@ workflows:
         # The apply checks risks too. Both get KAFKA_ACCEPT_RISKS from the environment of the server.
         - env:
             name: KAFKA_FAIL_ON_RISKS
-            value: data_loss,outage,lockout,key_order
+            value: outage,lockout
         - env:
             name: KAFKA_PROTECTED_PRINCIPALS
             value: User:terraform-apply

@@ -16,8 +16,8 @@ env:
   KAFKA_CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw
   KAFKA_TLS_ENABLED: "true"
   KAFKA_SASL_MECHANISM: SCRAM-SHA-512
-  # The plan and the apply both check risks.
-  KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
+  # The plan and the apply both check risks. They also stop if they cannot check these two.
+  KAFKA_FAIL_ON_RISKS: outage,lockout
   KAFKA_ACCEPT_RISKS: ${{ vars.KAFKA_ACCEPT_RISKS }}
   KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
 

@@ -8,8 +8,8 @@ variables:
   KAFKA_TLS_ENABLED: "true"
   KAFKA_SASL_MECHANISM: SCRAM-SHA-512
   SUMMARY_FILE: summary.txt
-  # The plan and the apply both check risks.
-  KAFKA_FAIL_ON_RISKS: data_loss,outage,lockout,key_order
+  # The plan and the apply both check risks. They also stop if they cannot check these two.
+  KAFKA_FAIL_ON_RISKS: outage,lockout
   KAFKA_ACCEPT_RISKS: "" # a variable of the project or the pipeline overrides it
   KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
 

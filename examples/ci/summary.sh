@@ -23,8 +23,9 @@ jq -nrR --arg title "$title" --argjson code "$code" --argjson json "$json" '
   def indented: gsub("``"; "` ` ") | gsub("##\\["; "## [") | sub("^(?<indent>\\s*)::"; "\(.indent): :") | "    " + .;
   def as_text: lines | indented;
 
-  # Lines break only at spaces, so that an entry for accept_risks can be copied.
-  def wrapped: lines | if length > 96 then scan("\\S.{0,95}(?=\\s|$)|\\S+") else . end | indented;
+  # Lines break only at spaces, so that an entry for accept_risks can be copied. Indented lines stay
+  # whole, because an error can have configs to paste.
+  def wrapped: lines | if length > 96 and (startswith(" ") | not) then scan("\\S.{0,95}(?=\\s|$)|\\S+") else . end | indented;
 
   def section:
     if .detail | test("\nRisk: .*\\z") then

@@ -186,7 +186,7 @@ func TestAccPipeline(t *testing.T) {
 	admin, p := applyACLs(t, cluster), newPipeline(t, cluster)
 	// ACLs on all topics would change the lockout checks of other tests.
 	defer func() {
-		admin.Setenv("KAFKA_FAIL_ON_RISKS", "")
+		admin.AcceptRisks("*:*")
 		admin.Run("destroy", "-auto-approve").Succeeds()
 	}()
 	for _, name := range []string{"name", "type", "word", "range"} {

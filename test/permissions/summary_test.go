@@ -166,6 +166,15 @@ func TestSummary_foldsWrapsAndListsTheChangesOfAStoppedPlan(t *testing.T) {
 	}
 }
 
+func TestSummary_keepsTheLinesToPaste(t *testing.T) {
+	line := `  "match" = "` + strings.Repeat("a b,", 40) + `"`
+	_, summary := summarize(t, fmt.Sprintf(`{"type": "diagnostic", "diagnostic": {"severity": "error", "summary": "Reset", "detail": %q}}`,
+		"These configs are set:\n\n"+line+"\n\nRisk: overwrite:client-metrics/all"), "-json")
+
+	const stops = "Risks that stop the plan (1)"
+	expectText(t, expectSections(t, summary, "Plan (exit code 3)", stops)[stops], "\n"+line+"\n")
+}
+
 func TestSummary_countsNoChangesOfAStoppedPlan(t *testing.T) {
 	const counts = `{"type": "change_summary", "@message": "Plan: 0 to add"}` + "\n"
 	const failure = `{"type": "diagnostic", "diagnostic": {"severity": "error", "summary": "Stopped"}}` + "\n"
