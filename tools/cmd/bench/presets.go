@@ -90,6 +90,9 @@ func builds() []table {
 		{name: "balance", format: alone, series: []series{row(1000, []string{throttledBalance}, creation)}},
 		{name: "assignments", format: withFloor, series: []series{row(100, []string{layouts}, creation).thrice()}},
 		{name: "minimum", format: withFloor, series: []series{row(200, []string{lowerMinimum}, planChanged, applyChanged).thrice()}},
+		{name: "everyday", format: withFloor, series: []series{
+			row(200, []string{wholeTopics, topicsByKey}, creation, planUnchanged, planChanged, applyChanged, destruction).thrice(),
+		}},
 	}
 }
 
