@@ -265,8 +265,11 @@ func (c Inheritance) whyUnknown() string {
 	if hasUnknown(c.Planned.Set) || slices.ContainsFunc(c.Others, func(e Edit) bool { return hasUnknown(e.Set) }) {
 		return "a new value is unknown. Declare one that is known at plan."
 	}
-	return "an inherited value is unknown. To read it, the principal needs DESCRIBE_CONFIGS on Cluster. " +
-		"If it has that, declare the config instead of resetting it."
+	if c.DeniesBrokers {
+		return "an inherited value is unknown. To read it, the principal needs DESCRIBE_CONFIGS on Cluster. " +
+			"Grant that, or declare the config instead of resetting it."
+	}
+	return "an inherited value is unknown, because the brokers do not show it. Declare the config instead of resetting it."
 }
 
 // counted returns one risk with the numbers of lost and unread records, or else the notes.

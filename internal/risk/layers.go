@@ -140,6 +140,8 @@ type Inheritance struct {
 	Brokers map[int32]Layers
 	// Down are the brokers that do not answer.
 	Down []int32
+	// DeniesBrokers says that the principal may not read the configs of brokers.
+	DeniesBrokers bool
 	// Planned is the edit to judge, and Others are the earlier ones.
 	Planned Edit
 	Others  []Edit

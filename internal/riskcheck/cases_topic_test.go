@@ -126,6 +126,10 @@ func inheritanceCases() cases {
 				given: orders.and(denied(readBrokerConfigs), func(c *fakeCluster) { c.omitsOverridden = true }), change: reset(),
 				want: want{unchecked("data_loss:orders", "loses: an inherited value is unknown", "DESCRIBE_CONFIGS")},
 			},
+			"a default that the platform hides": {
+				given:  orders.and(failing(readBrokerConfigs, kafkaapi.ErrUnsupported), func(c *fakeCluster) { c.omitsOverridden = true }),
+				change: reset(), want: want{unchecked("data_loss:orders", "because the brokers do not show it. Declare the config")},
+			},
 		},
 	}
 }

@@ -19,14 +19,13 @@ type describedTopic struct {
 	configs     kafkaapi.EntityConfigs
 	partitions  kafkaapi.TopicDescription
 	inheritance risk.Inheritance
-	// hidesDefaults says that all its brokers answer, and that the principal may not read their own configs.
-	hidesDefaults bool
 }
 
 // markDenied marks the findings about an inherited value that only a permission would show.
 func (t describedTopic) markDenied(findings []risk.Finding) []risk.Finding {
+	hidesDefaults := t.inheritance.DeniesBrokers && len(t.inheritance.Down) == 0
 	for i, f := range findings {
-		findings[i].IsDenied = f.IsDenied || t.hidesDefaults && f.HasUnknown
+		findings[i].IsDenied = f.IsDenied || hidesDefaults && f.HasUnknown
 	}
 	return findings
 }
@@ -53,10 +52,9 @@ func (f *Facts) TopicConfigs(ctx context.Context, c *TopicConfigs) (topic descri
 
 	inheritance, down := f.BrokersOf(ctx, topic.configs, all)
 	inheritance.Planned, inheritance.Others = c.edit(), c.earlier.edits(entity.Name)
-	inheritance.Down = down
+	inheritance.Down, inheritance.DeniesBrokers = down, f.deniesBrokers.Load()
 	inheritance = inheritance.After(c.assumed()).Before(c.earlier.written.reaching(entity.Name))
 	inheritance.Arrivals, inheritance.Lists = arrivals(ctx, f, c, entity.Name), replicasOf(topic.partitions)
-	topic.hidesDefaults = len(down) == 0 && f.deniesBrokers.Load()
 
 	like := inheritance.Brokers[slices.Min(slices.Collect(maps.Keys(inheritance.Brokers)))]
 	for _, id := range down {

@@ -85,6 +85,7 @@ func (f *Facts) movedTopic(
 			topic.Brokers[id], complete[id] = broker.Layers, brokerLayers{Layers: broker.Layers}
 		}
 	}
+	topic.DeniesBrokers = f.deniesBrokers.Load()
 
 	isEqual, isMissing := staysEqual(complete, edited), func(id int32) bool { _, isRead := complete[id]; return !isRead }
 	topic.Moves = slices.DeleteFunc(slices.Clone(moves), func(m risk.Move) bool { return isEqual(m) || slices.ContainsFunc(m.Brokers(), isMissing) })

@@ -136,7 +136,7 @@ var reactions = []struct {
 		{"UNSUPPORTED_VERSION UNKNOWN_SERVER_ERROR", fails, ""},
 	}},
 	{kmsg.DescribeLogDirs, 0, []reaction{
-		{"CLUSTER_AUTHORIZATION_FAILED", fails, "Grant DESCRIBE on Cluster"},
+		{"CLUSTER_AUTHORIZATION_FAILED", fails, "although the principal may describe the cluster"},
 		{"UNKNOWN_SERVER_ERROR", fails, ""},
 	}},
 	{kmsg.DescribeLogDirs, 1, []reaction{
