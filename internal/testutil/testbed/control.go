@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"syscall"
 	"testing"
@@ -66,6 +67,19 @@ func (c *Cluster) restart(ctx context.Context, id int, arguments ...string) erro
 		return err
 	}
 	return c.WaitBrokers(ctx)
+}
+
+// AddProperty adds a line to the server.properties of a broker, which reads it at its next start.
+func (c *Cluster) AddProperty(id int, key, value string) error {
+	n, err := c.node(id)
+	if err != nil {
+		return err
+	}
+	content, err := os.ReadFile(n.config())
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(n.config(), fmt.Appendf(content, "\n%s=%s\n", key, value), 0o600)
 }
 
 // Launch starts a stopped broker and does not wait for it, because the caller expects that it may not start.
