@@ -126,7 +126,8 @@ func TestLockedConfigHasARemedy(t *testing.T) {
 	h.ApplyPlan(kept).OneWarning(t).Expect(t, "keep their values")
 
 	r, config := h.Resource("kafka_topic_config"), values{"topic": h.topic, "config": declared}
-	h.Plan(r, config).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)
+	h.Plan(r, config).Diagnostics.Errors().Expect(t, "Risk: overwrite:"+h.topic, `"segment.bytes" to unmanaged_keys`)
+	h.Accepting("overwrite:"+h.topic).Plan(r, config).Diagnostics.One(t).Expect(t, `"segment.bytes" to unmanaged_keys`)
 	config = config.With("unmanaged_keys", []string{"segment.bytes"})
 	h.Apply(r, config).None(t)
 
@@ -151,13 +152,13 @@ func TestSizeLimitStopsWithoutSizes(t *testing.T) {
 			h := newHarness(t, platform)
 			r, limited := h.withRecords(t, configs{}), h.declare(configs{"retention.bytes": "1073741824"})
 
-			stop := h.Plan(r, limited).Diagnostics.Stop(t, "data_loss:"+h.topic)
+			stop := h.Plan(r, limited).Diagnostics.Stop(t, "unread_data_loss:"+h.topic)
 			stop.Expect(t, "tools of your platform")
 			if strings.Contains(stop.Detail, "DESCRIBE on Cluster") {
 				t.Errorf("The error asks for a grant that the principal has: %s", stop)
 			}
 
-			h.Accepting("data_loss:"+h.topic).Apply(r, limited).NoErrors(t)
+			h.Accepting("unread_data_loss:"+h.topic).Apply(r, limited).NoErrors(t)
 			h.Empty(r, limited)
 		})
 	}

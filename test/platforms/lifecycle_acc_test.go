@@ -3,6 +3,8 @@
 package platforms_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -24,6 +28,10 @@ type limits struct {
 	// segmentBytes is an update that sets segment.bytes.
 	segmentBytes          failure
 	acl, quota, scramUser failure
+	// readBrokers says that an export lacks the configs of brokers.
+	readBrokers bool
+	// checkGroups says that no request shows whether the principal sees all groups.
+	checkGroups bool
 }
 
 // failure is an error of the plan, or of the apply if no response reveals the limit before a write.
@@ -38,11 +46,15 @@ var limitsOf = map[string]limits{
 		twoReplicas: failure{plan: "must be 3"},
 		oneReplica:  failure{apply: "CLUSTER_AUTHORIZATION_FAILED"},
 	},
-	platformprofile.EventHubs.Name:          {acl: unsupported, quota: unsupported, scramUser: unsupported},
+	platformprofile.EventHubs.Name: {
+		acl: unsupported, quota: unsupported, scramUser: unsupported, readBrokers: true, checkGroups: true,
+	},
 	platformprofile.GoogleManagedKafka.Name: {segmentBytes: failure{plan: "segment.bytes"}},
-	platformprofile.MSKServerless.Name:      {oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, acl: unsupported},
-	platformprofile.Redpanda.Name:           {twoReplicas: failure{plan: "odd number"}, scramUser: unsupported},
-	platformprofile.WarpStream.Name:         {oneReplica: unsupported, quota: unsupported, scramUser: unsupported},
+	platformprofile.MSKServerless.Name: {
+		oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, acl: unsupported, readBrokers: true,
+	},
+	platformprofile.Redpanda.Name:   {twoReplicas: failure{plan: "odd number"}, scramUser: unsupported},
+	platformprofile.WarpStream.Name: {oneReplica: unsupported, quota: unsupported, scramUser: unsupported},
 }
 
 // On each platform, a topic with records and its ACL go through their life cycle. Harmful changes stop, and
@@ -60,9 +72,12 @@ func TestAccLifeCycle(t *testing.T) {
 			}
 			h.settle(t, topic, config)
 			h.Cluster.WaitTopic(t, h.topic, 1)
+			if platform.Name == platformprofile.EventHubs.Name {
+				h.moveToShownBroker(t)
+			}
 			h.Cluster.ProduceAged(t, h.topic, 0, 20, 72*time.Hour)
 
-			h.plan(t, topic, config.With("config", configs{"retention.ms": "86400000"})).Diagnostics.Stop(t, "data_loss:"+h.topic)
+			h.expectLoss(t, topic, config.With("config", configs{"retention.ms": "86400000"}), cannot)
 			config = config.With("config", configs{"retention.ms": "604800002"})
 			h.settle(t, topic, config)
 			if got := h.Configs(acctest.Topic(h.topic))["retention.ms"]; got != "604800002" {
@@ -83,7 +98,7 @@ func TestAccLifeCycle(t *testing.T) {
 				h.expectACLs(t, 1)
 				exported++
 			}
-			h.expectExport(t, exported)
+			h.expectExport(t, exported, cannot.readBrokers)
 
 			quota := values{"entity": values{"user": h.topic}, "config": values{"producer_byte_rate": 1_000_000}}
 			user := values{"username": h.topic, "scram_mechanism": "SCRAM-SHA-512", "password": acctest.SecretPrefix + "password"}
@@ -98,12 +113,30 @@ func TestAccLifeCycle(t *testing.T) {
 				h.Destroy(acl)
 			}
 			h.expectACLs(t, 0)
-			h.plan(t, topic, nil).Diagnostics.Errors().Expect(t, "Risk: data_loss:"+h.topic)
-			h.Provider["accept_risks"] = []string{"data_loss:" + h.topic}
+			h.Provider["accept_risks"] = []string{h.expectLoss(t, topic, nil, cannot)}
 			h.Destroy(topic)
 			h.expectNoTopic(t)
 		})
 	}
+}
+
+// moveToShownBroker moves partition 0 to broker 1. If a profile shows one broker, clients see no records of the others.
+func (h harness) moveToShownBroker(t *testing.T) {
+	t.Helper()
+	admin := h.Cluster.Admin(t)
+	responses, err := admin.AlterPartitionAssignments(t.Context(), kadm.AlterPartitionAssignmentsReq{h.topic: {0: {1}}})
+	if err := errors.Join(err, responses.Error()); err != nil {
+		t.Fatal(err)
+	}
+
+	h.Cluster.EachBroker(t, "the leader 1", func(ctx context.Context, broker *kgo.Broker) error {
+		request := kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: &h.topic}}}
+		response, err := request.RequestWith(ctx, broker)
+		if err == nil && response.Topics[0].Partitions[0].Leader != 1 {
+			return errors.New("another broker leads")
+		}
+		return err
+	})
 }
 
 // acl returns the configuration of an ACL for the topic. Its principal has the form of a service account.
@@ -137,6 +170,20 @@ func (h harness) settle(t *testing.T, r *acctest.Resource, config values) {
 	h.Empty(r, config)
 }
 
+// expectLoss plans a change that deletes records. It returns the entry that accepts the change.
+func (h harness) expectLoss(t *testing.T, r *acctest.Resource, config values, cannot limits) string {
+	t.Helper()
+	read, unread := "data_loss:"+h.topic, "unread_data_loss:"+h.topic
+	said := h.plan(t, r, config).Diagnostics
+	if !cannot.checkGroups {
+		said.Stop(t, read)
+		return read
+	}
+
+	said.Errors().Expect(t, "Risk: "+read, "did not check whether all consumer groups", "Risk: "+unread)
+	return unread
+}
+
 // expectFailure tries a change if the platform is expected to reject it.
 func (h harness) expectFailure(t *testing.T, r *acctest.Resource, config values, want failure) {
 	t.Helper()
@@ -149,14 +196,15 @@ func (h harness) expectFailure(t *testing.T, r *acctest.Resource, config values,
 }
 
 // expectExport exports all objects with the name of the topic. A plan must import them and change nothing.
-func (h harness) expectExport(t *testing.T, resources int) {
+func (h harness) expectExport(t *testing.T, resources int, lacksBrokers bool) {
 	t.Helper()
 	w, servers := cli.New(t), strings.Join(h.Requests.BootstrapServers(), ",")
 	w.Setenv("KAFKA_BOOTSTRAP_SERVERS", servers)
 
 	export := exec.CommandContext(t.Context(), cli.Provider(t), "export", "-dir", w.Path("."), "-name-regex", h.topic)
 	export.Env = append(os.Environ(), "KAFKA_BOOTSTRAP_SERVERS="+servers)
-	if output, err := export.CombinedOutput(); err != nil {
+	output, err := export.CombinedOutput()
+	if (err != nil) != lacksBrokers || strings.Contains(string(output), "Not exported: broker_configs.") != lacksBrokers {
 		t.Errorf("export: %v\n%s", err, output)
 	}
 

@@ -107,16 +107,25 @@ func dropsTopicConfigs(keys ...string) imitation {
 	}
 }
 
-// hidesBrokerConfigs rejects the description of a broker, and describes a topic without the values that it overrides.
-func hidesBrokerConfigs(e *testbed.Exchange) {
-	testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
-		for i := range response.Resources {
-			resource := &response.Resources[i]
-			if resource.ResourceType == kmsg.ConfigResourceTypeBroker {
-				resource.ErrorCode, resource.Configs = kerr.InvalidRequest.Code, nil
+// hidesBrokerConfigs rejects the description of a broker.
+func hidesBrokerConfigs(code *kerr.Error) imitation {
+	return func(e *testbed.Exchange) {
+		testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+			for i, resource := range response.Resources {
+				if resource.ResourceType == kmsg.ConfigResourceTypeBroker {
+					response.Resources[i].ErrorCode, response.Resources[i].Configs = code.Code, nil
+				}
 			}
-			for j := range resource.Configs {
-				resource.Configs[j].ConfigSynonyms = nil
+		})
+	}
+}
+
+// hidesSynonyms describes a topic without the values that it overrides.
+func hidesSynonyms(e *testbed.Exchange) {
+	testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+		for _, resource := range response.Resources {
+			for i := range resource.Configs {
+				resource.Configs[i].ConfigSynonyms = nil
 			}
 		}
 	})

@@ -39,6 +39,7 @@ const (
 	redpandaHandlers = "https://github.com/redpanda-data/redpanda/blob/dev/src/v/kafka/server/handlers/"
 	warpStreamDocs   = "https://docs.warpstream.com/warpstream/kafka/reference/protocol-and-feature-support"
 	autoMQController = "https://github.com/AutoMQ/automq, createTopics in ReplicationControlManager.java"
+	kafkaUIClient    = "https://github.com/kafbat/kafka-ui, loadBrokersConfig in ReactiveAdminClient.java"
 )
 
 // All lists the profiles.
@@ -68,10 +69,11 @@ var ConfluentCloud = Profile{"Confluent Cloud", []behavior{
 	{deniesLogDirs, "https://github.com/kafbat/kafka-ui/issues/1809"},
 }}
 
-// EventHubs imitates Azure Event Hubs.
+// EventHubs imitates Azure Event Hubs. No source confirms that it creates and changes topics, as the imitation does.
 var EventHubs = Profile{"Event Hubs", []behavior{
 	{hidesReplicas, "https://github.com/tchiotludo/akhq/pull/1388"},
 	{showsOneBroker, "https://github.com/confluentinc/librdkafka/issues/2755"},
+	{hidesBrokerConfigs(kerr.UnknownTopicOrPartition), kafkaUIClient},
 	{
 		lacks(kmsg.DescribeACLs, kmsg.CreateACLs, kmsg.DeleteACLs, kmsg.DescribeLogDirs),
 		unconfirmed + "Azure manages access and storage",
@@ -90,7 +92,8 @@ var MSKServerless = Profile{"MSK Serverless", []behavior{
 	{lacks(kmsg.AlterPartitionAssignments), "https://github.com/segmentio/topicctl/issues/69"},
 	{limitsVersion(kmsg.Metadata, 11), "https://github.com/segmentio/topicctl/issues/69"},
 	{lacks(kmsg.DescribeLogDirs), "https://github.com/provectus/kafka-ui/issues/3331"},
-	{hidesBrokerConfigs, unconfirmed + "https://github.com/kafbat/kafka-ui, loadBrokersConfig in ReactiveAdminClient.java"},
+	{hidesBrokerConfigs(kerr.InvalidRequest), kafkaUIClient},
+	{hidesSynonyms, unconfirmed + "they would show the configs of brokers"},
 	{lacks(kmsg.DescribeACLs, kmsg.CreateACLs, kmsg.DeleteACLs), unconfirmed + "IAM policies grant access"},
 	{
 		addsTopicConfig("segment.bytes", "134217728"),

@@ -5,7 +5,6 @@ package platformprofile
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -108,7 +107,6 @@ func hidesReplicas(e *testbed.Exchange) {
 
 // showsOneBroker reports a single broker with the ID 0 that leads all partitions.
 func showsOneBroker(e *testbed.Exchange) {
-	describesBrokerZero(e)
 	listsOffsetsOfAllPartitions(e)
 	testbed.OnResponse(e, func(response *kmsg.MetadataResponse) {
 		broker := slices.MinFunc(response.Brokers, func(a, b kmsg.MetadataResponseBroker) int {
@@ -134,28 +132,6 @@ func listsOffsetsOfAllPartitions(e *testbed.Exchange) {
 				if partition.ErrorCode == kerr.NotLeaderForPartition.Code {
 					topic.Partitions[i].ErrorCode, topic.Partitions[i].Offset = 0, 0
 				}
-			}
-		}
-	})
-}
-
-// describesBrokerZero returns the configs of the real broker for the ID 0.
-func describesBrokerZero(e *testbed.Exchange) {
-	request, ok := e.Request.(*kmsg.DescribeConfigsRequest)
-	if !ok {
-		return
-	}
-
-	id := strconv.Itoa(e.Broker)
-	for i, resource := range request.Resources {
-		if resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName == "0" {
-			request.Resources[i].ResourceName = id
-		}
-	}
-	testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
-		for i, resource := range response.Resources {
-			if resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName == id {
-				response.Resources[i].ResourceName = "0"
 			}
 		}
 	})
