@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -27,17 +28,19 @@ func TestUpdateNamesTheResetsThatUnmanagedKeysMatches(t *testing.T) {
 		ofProvider, ofState []string
 		config              Fields
 		version             types.Int64
-		want                []string
+		// stops has the resets for which the update adds the entry, and warns those with an older one.
+		stops, warns []string
 	}{
-		"names":                  {config: listing(plain, secret, writeOnly, imported), want: declared},
-		"an older pattern":       {ofState: []string{"b.*"}, config: listing("b.*"), want: []string{secret}},
-		"the provider's entry":   {ofProvider: []string{writeOnly}, want: []string{writeOnly}},
-		"a new star":             {config: listing("*"), want: declared},
-		"a second star":          {ofProvider: star, config: listing("*"), want: declared},
-		"a name beside a star":   {ofState: star, config: listing("*", plain), want: []string{plain}},
-		"an unknown entry":       {config: Fields{UnmanagedKeys: partlyKnown}, want: []string{plain}},
-		"one is still declared":  {config: withConfig(unknownValue), want: []string{secret, writeOnly}},
-		"ignored write-only map": {config: withConfig(unknownValue), version: types.Int64Value(1), want: []string{secret}},
+		"names":                  {config: listing(plain, secret, writeOnly, imported), stops: declared},
+		"an older pattern":       {ofState: []string{"b.*"}, config: listing("b.*"), warns: []string{secret}},
+		"the provider's entry":   {ofProvider: []string{writeOnly}, warns: []string{writeOnly}},
+		"a new star":             {config: listing("*"), stops: declared},
+		"a second star":          {ofProvider: star, config: listing("*"), stops: declared},
+		"a name beside a star":   {ofState: star, config: listing("*", plain), stops: []string{plain}},
+		"a new and an older one": {ofState: []string{secret}, config: listing(plain, secret), stops: []string{plain}, warns: []string{secret}},
+		"an unknown entry":       {config: Fields{UnmanagedKeys: partlyKnown}, stops: []string{plain}},
+		"one is still declared":  {config: withConfig(unknownValue), stops: []string{secret, writeOnly}},
+		"ignored write-only map": {config: withConfig(unknownValue), version: types.Int64Value(1), stops: []string{secret}},
 		"an older star":          {ofState: star, config: listing("*")},
 		"the provider's star":    {ofProvider: star},
 		"a removed entry":        {ofState: []string{plain}},
@@ -54,21 +57,25 @@ func TestUpdateNamesTheResetsThatUnmanagedKeysMatches(t *testing.T) {
 		config := Values{tt.config, SensitiveFields{Version: tt.version}}
 
 		_, got := part.PlanUpdate(t.Context(), Request{Entity: kafkaapi.BrokerEntity(1), Config: config, State: state, Private: stored})
-		var detail string
-		for _, d := range got.Warnings() {
-			if d.Summary() == "Configs of broker 1 will be reset despite unmanaged_keys" {
-				detail = d.Detail()
+		expect := func(diags diag.Diagnostics, want []string) {
+			var detail string
+			for _, d := range diags {
+				if d.Summary() == "Configs of broker 1 will be reset despite unmanaged_keys" {
+					detail = d.Detail()
+				}
 			}
-		}
 
-		named := slices.DeleteFunc(state.state().Keys(), func(key string) bool { return !strings.Contains(detail, key) })
-		if !slices.Equal(named, tt.want) || strings.Contains(detail, value) {
-			t.Errorf("%s: %v", name, got)
-		}
-		for _, text := range []string{"cannot be read back", `"Hand a config over to another tool"`} {
-			if strings.Contains(detail, text) != (len(tt.want) > 0) {
-				t.Errorf("%s: %q in %q", name, text, detail)
+			named := slices.DeleteFunc(state.state().Keys(), func(key string) bool { return !strings.Contains(detail, key) })
+			if !slices.Equal(named, want) || strings.Contains(detail, value) {
+				t.Errorf("%s: %v", name, got)
+			}
+			for _, text := range []string{"cannot be read back", `"Hand a config over to another tool"`} {
+				if strings.Contains(detail, text) != (len(want) > 0) {
+					t.Errorf("%s: %q in %q", name, text, detail)
+				}
 			}
 		}
+		expect(got.Errors(), tt.stops)
+		expect(got.Warnings(), tt.warns)
 	}
 }

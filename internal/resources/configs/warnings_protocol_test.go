@@ -86,16 +86,17 @@ func TestUnknownValueMayOverwriteAnEmptyOne(t *testing.T) {
 	p.Diagnostics.Warning(t, "Configs of topic").Expect(t, "overwritten", "cleanup.policy (its value may be the same)")
 }
 
-func TestApplyNamesASecretThatTurnsOutToBeNull(t *testing.T) {
+func TestApplyStopsForASecretThatTurnsOutToBeNull(t *testing.T) {
 	tf, r := appliedToFake(t, flushIn("sensitive_config", presentFlush))
 
 	p := tf.Plan(r, flushIn("sensitive_config", acctest.Unknown))
 	p.Diagnostics.None(t)
 	said := tf.ApplyWalk().Apply(p, flushIn("sensitive_config", nil))
-	said.OneWarning(t).Expect(t, "will be reset", "flush.ms", "cannot be read back", "null value counts as not declared")
+	said.Stop(t, "overwrite:orders").Expect(t, "will be reset", "flush.ms", "cannot be read back", "Their values are null", "Nothing was written")
+	tf.Empty(r, flushIn("sensitive_config", presentFlush))
 }
 
-func TestApplyNamesASecretThatIsEmptyOnlyThen(t *testing.T) {
+func TestApplyStopsForASecretThatIsEmptyOnlyThen(t *testing.T) {
 	const writeOnly, version = "sensitive_config_wo", "sensitive_config_wo_version"
 	config := flushIn(writeOnly, nil).With(writeOnly, acctest.Values{"cleanup.policy": "delete"})
 	empty := config.With(writeOnly, acctest.Values{"cleanup.policy": ""})
@@ -103,12 +104,12 @@ func TestApplyNamesASecretThatIsEmptyOnlyThen(t *testing.T) {
 
 	p := tf.Plan(r, config.With(version, 2))
 	p.Diagnostics.None(t)
-	tf.ApplyWalk().Apply(p, empty.With(version, 2)).OneWarning(t).Expect(t, "will be empty", "cleanup.policy", "CI job")
+	tf.ApplyWalk().Apply(p, empty.With(version, 2)).Stop(t, "overwrite:orders").Expect(t, "will be empty", "cleanup.policy", "CI job")
 
 	// With ignore_changes, the plan that the apply repeats does not get the value either.
 	p = tf.Plan(r, config.With(version, 3))
 	p.ApplyConfig = empty.With(version, 3)
-	tf.ApplyPlan(p).OneWarning(t).Expect(t, "will be empty", "cleanup.policy")
+	tf.ApplyPlan(p).Stop(t, "overwrite:orders").Expect(t, "will be empty", "cleanup.policy")
 }
 
 // afterIgnoreChanges accepts a version without its map, because Terraform validates before it applies ignore_changes.
@@ -159,7 +160,7 @@ func TestListedValuesAreWrittenAsInHCL(t *testing.T) {
 	tf, inState := appliedToFake(t, flushIn("config", value))
 
 	reset := tf.Plan(tf.Resource(inState.Type), acctest.Values{"topic": "orders", "config": acctest.Values{}})
-	reset.Diagnostics.OneWarning(t).Expect(t, "will be reset", "flush.ms = "+inHCL)
+	reset.Diagnostics.Stop(t, "overwrite:orders").Expect(t, "will be reset", `"flush.ms" = `+inHCL)
 
 	overwrite := tf.Plan(tf.Resource(inState.Type), flushIn("config", declaredFlush))
 	overwrite.Diagnostics.OneWarning(t).Expect(t, "will be overwritten", "flush.ms (now "+inHCL+")")

@@ -23,6 +23,9 @@ const (
 	secretIsOverwritten = "Configs of broker 1 will be overwritten"
 	secretIsUndeclared  = "Undeclared configs of broker 1 will be reset"
 	secretIsListed      = "Configs of broker 1 will be reset despite unmanaged_keys"
+
+	// stopFor comes before the summary of an error.
+	stopFor = "overwrite:broker/1: "
 )
 
 func mapWithSecret(value types.String) types.Map {
@@ -49,24 +52,30 @@ func requestWithSecret(t *testing.T, applied SensitiveFields) Request {
 	return Request{Entity: kafkaapi.BrokerEntity(1), State: state, Private: stored, Remember: stored}
 }
 
-// expectSecretIn fails the test unless exactly these warnings name the secret, and none shows its value.
+// expectSecretIn fails the test unless exactly these messages name the secret, none shows its value, and there is no
+// other error.
 func expectSecretIn(t *testing.T, got diag.Diagnostics, summaries []string) {
 	t.Helper()
 	var naming []string
 	for _, d := range got {
-		if strings.Contains(d.Detail(), warnedKey) {
+		if _, id, _ := strings.Cut(d.Detail(), "\nRisk: "); d.Severity() == diag.SeverityError {
+			naming = append(naming, id+": "+d.Summary())
+		} else if strings.Contains(d.Detail(), warnedKey) {
 			naming = append(naming, d.Summary())
+		}
+		if d.Severity() == diag.SeverityError && !strings.Contains(d.Detail(), warnedKey) {
+			t.Errorf("An error does not name the secret: %s", d.Detail())
 		}
 		if strings.Contains(d.Detail(), "canary") {
 			t.Errorf("A message shows the secret: %s", d.Detail())
 		}
 	}
-	if got.HasError() || !slices.Equal(naming, summaries) {
+	if !slices.Equal(naming, summaries) {
 		t.Errorf("Want %q, got %v", summaries, got)
 	}
 }
 
-func TestWarningsOfAnUpdateAboutASecret(t *testing.T) {
+func TestMessagesOfAnUpdateAboutASecret(t *testing.T) {
 	former, next := types.StringValue("canary-former"), types.StringValue("canary-next")
 	null, unknown, empty := types.StringNull(), types.StringUnknown(), types.StringValue("")
 	stored, writeOnly := inSensitiveMap(former), inWriteOnlyMap(former, 1)
@@ -74,20 +83,21 @@ func TestWarningsOfAnUpdateAboutASecret(t *testing.T) {
 	unknownMap := types.MapUnknown(types.StringType)
 	unknownList := Fields{UnmanagedKeys: types.SetUnknown(types.StringType)}
 	otherUnknown := Fields{Config: types.MapValueMust(types.StringType, map[string]attr.Value{"other": unknown})}
-	reset, emptied, overwritten := []string{secretIsReset}, []string{secretIsEmpty}, []string{secretIsOverwritten}
+	reset, emptied, overwritten := []string{secretIsReset}, []string{stopFor + secretIsEmpty}, []string{secretIsOverwritten}
+	lost := []string{stopFor + secretIsReset}
 
 	for name, tt := range map[string]struct {
 		applied, config SensitiveFields
 		plain           Fields
 		want            []string
 	}{
-		"null":                     {applied: stored, config: inSensitiveMap(null), want: reset},
-		"null, the same version":   {applied: writeOnly, config: inWriteOnlyMap(null, 1), want: reset},
+		"null":                     {applied: stored, config: inSensitiveMap(null), want: lost},
+		"null, the same version":   {applied: writeOnly, config: inWriteOnlyMap(null, 1), want: lost},
 		"an empty map":             {applied: stored, config: SensitiveFields{Sensitive: mapValue(map[string]*string{})}, want: reset},
 		"removed":                  {applied: writeOnly, want: reset},
 		"removed, another unknown": {applied: writeOnly, plain: otherUnknown, want: reset},
 		"removed, unknown list":    {applied: stored, plain: unknownList, want: reset},
-		"removed and listed":       {applied: stored, plain: Fields{UnmanagedKeys: setValue([]string{"a.*"})}, want: []string{secretIsListed}},
+		"removed and listed":       {applied: stored, plain: Fields{UnmanagedKeys: setValue([]string{"a.*"})}, want: []string{stopFor + secretIsListed}},
 		"rotated":                  {applied: writeOnly, config: inWriteOnlyMap(next, 2)},
 		"rotated to unknown":       {applied: writeOnly, config: inWriteOnlyMap(unknown, 2)},
 		"an unknown map":           {applied: stored, config: SensitiveFields{Sensitive: unknownMap}},
@@ -105,8 +115,8 @@ func TestWarningsOfAnUpdateAboutASecret(t *testing.T) {
 
 		"imported and declared":   {config: stored, want: overwritten},
 		"imported and unknown":    {config: inWriteOnlyMap(unknown, 1), want: overwritten},
-		"imported and empty":      {config: inSensitiveMap(empty), want: []string{secretIsOverwritten, secretIsEmpty}},
-		"imported and undeclared": {want: []string{secretIsUndeclared}},
+		"imported and empty":      {config: inSensitiveMap(empty), want: []string{stopFor + secretIsEmpty, secretIsOverwritten}},
+		"imported and undeclared": {want: []string{stopFor + secretIsUndeclared}},
 		"imported, unknown list":  {plain: unknownList},
 		"imported and ignored":    {config: ignored},
 	} {
@@ -140,9 +150,9 @@ func TestWarningsOfADestroyAboutASecret(t *testing.T) {
 	}
 }
 
-func TestWarningsOfACreateWithoutConnectionAboutASecret(t *testing.T) {
+func TestMessagesOfACreateWithoutConnectionAboutASecret(t *testing.T) {
 	for value, want := range map[types.String][]string{
-		types.StringValue(""):            {secretIsEmpty},
+		types.StringValue(""):            {stopFor + secretIsEmpty},
 		types.StringValue("canary-next"): nil,
 		types.StringUnknown():            nil,
 		types.StringNull():               nil,

@@ -33,7 +33,9 @@ func TestReplacementAfterAnImportKeepsAnUnmanagedConfig(t *testing.T) {
 	r := h.Resource(typeName)
 	h.Walk().Import(r, group.Name).None(t)
 
+	h.Provider["accept_risks"] = []string{"overwrite:group/" + group.Name} // the new block lacks the heartbeat
 	plan := h.Walk().Replace(r, of(group.Name, configs{}).With("unmanaged_keys", []string{session}))
+	plan.Diagnostics.NoErrors(t)
 	plan.Diagnostics.Warning(t, "Unmanaged configs of").Expect(t, "keep their values in Kafka.")
 	h.ApplyPlan(plan).OneWarning(t).Expect(t, "keep their values", ": "+session+".")
 	h.ExpectConfigs(group, configs{session: "55000"})
