@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// The plan names the undeclared configs that a create resets. After the apply, the topic has
+// The plan stops for the undeclared configs that a create resets. After the accepted apply, the topic has
 // exactly the declared configs. Without a change, plan and apply send nothing.
 func TestAccTopicConfig_createResetsUndeclaredConfigs(t *testing.T) {
 	t.Parallel()
@@ -27,15 +27,21 @@ func TestAccTopicConfig_createResetsUndeclaredConfigs(t *testing.T) {
 	declared := map[string]string{"cleanup.policy": "compact", "segment.bytes": "1073741824"}
 	w.Write("main.tf", cli.ProviderBlock(recorder.BootstrapServers())+resourceBlock("adopted", topic, declared))
 
+	w.Run("apply", "-auto-approve").Exits(cli.Failed).Says(
+		`Error: Undeclared configs of topic "`+topic+`" will be reset`, `"retention.ms" = "604800000"`, "Risk: overwrite:"+topic)
+	expectTraffic(t, recorder, 0, 1)
+
+	recorder.Reset()
+	w.AcceptRisks("overwrite:" + topic)
 	w.Run("plan", "-out=plan.out").Succeeds().Says(
 		"Plan: 1 to add, 0 to change, 0 to destroy",
 		`Warning: Undeclared configs of topic "`+topic+`" will be reset`,
-		`max.message.bytes = "2097152"`, `retention.ms = "604800000"`,
+		`"max.message.bytes" = "2097152"`, `"retention.ms" = "604800000"`, "Accepted by accept_risks:",
 		`Warning: Configs of topic "`+topic+`" will be overwritten`, `cleanup.policy (now "delete")`,
-	).SaysNot(`cleanup.policy = "delete"`)
+	).SaysNot(`"cleanup.policy" = "delete"`)
 	expectTraffic(t, recorder, 0, 1)
 
-	w.Run("apply", "plan.out").Succeeds().SaysNot("were set after the plan")
+	w.Run("apply", "plan.out").Succeeds()
 	expectConfigs(t, admin, topic, declared)
 	// Terraform plans again during the apply. The provider does not know that of OpenTofu, so it has the
 	// brokers validate that plan too.
@@ -58,6 +64,7 @@ func TestAccTopicConfig_createResetsUndeclaredConfigs(t *testing.T) {
 	}
 
 	recorder.Reset()
+	w.AcceptRisks()
 	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges).Says("No changes.")
 	w.Run("apply", "-auto-approve").Succeeds().Says("0 added, 0 changed, 0 destroyed")
 	expectTraffic(t, recorder, 0, 0)

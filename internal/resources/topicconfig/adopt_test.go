@@ -4,7 +4,6 @@ package topicconfig_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -15,28 +14,30 @@ import (
 )
 
 // The brokers learn of a new topic one after the other. The first one that the plan asks does not know it yet.
-func TestCreateWarnsOfUndeclaredConfigsOfANewTopic(t *testing.T) {
+func TestCreateStopsForUndeclaredConfigsOfANewTopic(t *testing.T) {
 	b := newBench(t, configs{"flush.ms": "5000"})
 	b.rec.Next(kmsg.DescribeConfigs.Int16(), testbed.EditAnswer(func(response kmsg.Response) {
 		found := &response.(*kmsg.DescribeConfigsResponse).Resources[0]
 		found.ErrorCode, found.Configs = kerr.UnknownTopicOrPartition.Code, nil
 	}))
 
-	b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"})).Diagnostics.Expect(t, "Undeclared configs", "flush.ms")
+	b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"})).Diagnostics.Stop(t, "overwrite:"+b.topic).Expect(t, "flush.ms")
 }
 
-// A create gives one warning, which names the topic and lists every undeclared config with its
-// value. Apply resets them in the request that sets the declared configs. It does not send configs
-// that already have the declared value.
-func TestCreateWarnsOfUndeclaredConfigsAndResetsThem(t *testing.T) {
+// A create has one error, which names the topic and lists every undeclared config with its
+// value. With its entry, apply resets them in the request that sets the declared configs. It does not
+// send configs that already have the declared value.
+func TestCreateResetsUndeclaredConfigsOnlyWithItsEntry(t *testing.T) {
 	b := newBench(t, configs{"flush.ms": "5000", "cleanup.policy": "compact", "segment.ms": "3600000", "leader.replication.throttled.replicas": "*"})
-	p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "03600000", "max.message.bytes": "100000", "cleanup.policy": "compact"}))
-	want := acctest.Diagnostic{Warning: true, Summary: fmt.Sprintf("Undeclared configs of topic %q will be reset", b.topic),
-		Detail: "These configs are set and not declared, so apply resets them to their inherited values:\n\n  flush.ms = \"5000\"\n\n" +
-			"To keep them, declare them for only this instance, or name them in unmanaged_keys."}
-	if got := p.Diagnostics.OneWarning(t); got != want {
-		t.Errorf("%s\nwant %s", got, want)
-	}
+	config := b.declare(configs{"segment.ms": "03600000", "max.message.bytes": "100000", "cleanup.policy": "compact"})
+	want := []string{fmt.Sprintf("Undeclared configs of topic %q will be reset", b.topic),
+		"These configs are set and not declared, so apply resets them to their inherited values:\n\n  \"flush.ms\" = \"5000\"\n\n" +
+			"To keep them, declare them for only this instance, or name them in unmanaged_keys.\n\n"}
+	b.tf.Plan(b.resource, config).Diagnostics.Stop(t, "overwrite:"+b.topic).Expect(t, want...)
+
+	b = b.accepting("overwrite")
+	p := b.tf.Plan(b.resource, config)
+	p.Diagnostics.OneWarning(t).Expect(t, want...)
 	if p.Action != acctest.Create {
 		t.Errorf("The plan is a %s", p.Action)
 	}
@@ -45,21 +46,20 @@ func TestCreateWarnsOfUndeclaredConfigsAndResetsThem(t *testing.T) {
 	b.has(configs{"cleanup.policy": "compact", "segment.ms": "3600000", "max.message.bytes": "100000", "leader.replication.throttled.replicas": "*"})
 }
 
-// Apply also resets a config that was set between plan and apply. A warning names it.
-func TestCreateResetsConfigsThatWereSetAfterThePlan(t *testing.T) {
+func TestCreateStopsForConfigsThatWereSetAfterThePlan(t *testing.T) {
 	b := newBench(t, nil)
 	p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"}))
 	p.Diagnostics.None(t)
 	b.outside(map[string]any{"flush.ms": "5000"})
-	got := b.tf.ApplyPlan(p).OneWarning(t)
-	if !strings.Contains(got.Summary, b.topic) || !strings.Contains(got.Detail, `flush.ms = "5000"`) {
-		t.Errorf("%s", got)
-	}
+	b.tf.ApplyPlan(p).Stop(t, "overwrite:"+b.topic).Expect(t, `"flush.ms" = "5000"`, "Nothing was written")
+	b.has(configs{"flush.ms": "5000"})
+
+	b.tf.Accepting("overwrite:"+b.topic).ApplyPlan(p).OneWarning(t).Expect(t, `"flush.ms" = "5000"`)
 	b.has(configs{"segment.ms": "3600000"})
 }
 
-// The warning also names a config that was set during the apply, after Terraform has planned again.
-func TestCreateResetsConfigsThatWereSetDuringTheApply(t *testing.T) {
+// The config is set after Terraform has planned again.
+func TestCreateStopsForConfigsThatWereSetDuringTheApply(t *testing.T) {
 	b := newBench(t, nil)
 	w := b.tf.Walk()
 	p := w.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"}))
@@ -74,11 +74,8 @@ func TestCreateResetsConfigsThatWereSetDuringTheApply(t *testing.T) {
 		}
 		return testbed.Forward()
 	})
-	got := b.tf.ApplyPlan(p).OneWarning(t)
-	if got.Summary != fmt.Sprintf("More undeclared configs of topic %q were reset", b.topic) || !strings.Contains(got.Detail, `flush.ms = "5000"`) {
-		t.Errorf("%s", got)
-	}
-	b.has(configs{"segment.ms": "3600000"})
+	b.tf.ApplyPlan(p).Stop(t, "overwrite:"+b.topic).Expect(t, `"flush.ms" = "5000"`, "Nothing was written")
+	b.has(configs{"flush.ms": "5000"})
 }
 
 // A refresh removes the resource of a deleted topic from state without an error. The next plan is a

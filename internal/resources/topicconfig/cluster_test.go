@@ -28,6 +28,7 @@ func TestChangedDefaultsLateWritesAndStoppedBroker(t *testing.T) {
 		if late := lateAnswers(b, 10); late == 0 {
 			t.Error("No broker showed a write late, so empty plans do not prove that apply waits")
 		}
+		b.outside(map[string]any{"segment.ms": nil})
 		emptyAtEachBroker(b, 34)
 	})
 
@@ -63,14 +64,13 @@ func TestChangedDefaultsLateWritesAndStoppedBroker(t *testing.T) {
 		pinned.quiet()
 		bare.quiet()
 
-		// If a config is no longer declared, the warning shows the value that the topic inherits at
+		// If a config is no longer declared, the error shows the value that the topic inherits at
 		// that time.
 		defaults("", "log.retention.ms", "3600000")(t, cluster)
 		cluster.ProduceAged(t, pinned.topic, 0, 1, 2*time.Hour)
-		said := pinned.tf.Apply(pinned.resource, pinned.declare(configs{"cleanup.policy": "delete"}))
-		if len(said.Warnings()) == 0 {
-			t.Errorf("There is no warning that retention falls from a week to an hour")
-		}
+		reset, loss := pinned.declare(configs{"cleanup.policy": "delete"}), "data_loss:"+pinned.topic
+		pinned.tf.Plan(pinned.resource, reset).Diagnostics.Stop(t, loss).Expect(t, "7 days -> 1 hour")
+		pinned.tf.Accepting(loss).Apply(pinned.resource, reset)
 		pinned.has(configs{"cleanup.policy": "delete"})
 	})
 

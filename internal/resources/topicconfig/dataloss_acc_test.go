@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// Plans and destroys after which brokers may delete more data give a warning with the values before
-// and after. With on_destroy = "keep", a destroy sends nothing and gives no warning.
+// Plans and destroys after which brokers may delete more data are a risk with the values before
+// and after. With on_destroy = "keep", a destroy sends nothing and has no risk.
 func TestAccTopicConfig_mayDeleteData(t *testing.T) {
 	t.Parallel()
 	w := cli.New(t)
@@ -25,6 +25,9 @@ func TestAccTopicConfig_mayDeleteData(t *testing.T) {
 	cluster.ProduceAged(t, topic, 0, 1, 0)
 
 	w.Write("main.tf", block+resourceBlock("precious", topic, declared))
+	w.Run("apply", "-auto-approve").Exits(cli.Failed).Says(warning)
+	expectConfigs(t, admin, topic, map[string]string{})
+	w.AcceptRisks("data_loss:" + topic)
 	w.Run("apply", "-auto-approve").Succeeds().Says(warning, "cleanup.policy: delete -> compact", "rejects new records without a key")
 	cluster.ProduceAged(t, topic, 1, 1, 240*time.Hour)
 
@@ -33,6 +36,7 @@ func TestAccTopicConfig_mayDeleteData(t *testing.T) {
 	w.Run("plan", "-destroy").Succeeds().Says(warning, "cleanup.policy: compact -> delete", "retention.ms: 14 days -> 7 days")
 
 	recorder.Reset()
+	w.AcceptRisks()
 	w.Write("main.tf", block+resourceBlock("precious", topic, declared, `on_destroy = "keep"`))
 	w.Run("apply", "-auto-approve").Succeeds().Says("0 added, 1 changed, 0 destroyed")
 	w.Run("apply", "-destroy", "-auto-approve").Succeeds().Says("0 added, 0 changed, 1 destroyed").SaysNot(warning)

@@ -3,6 +3,7 @@
 package topicconfig_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,9 +14,9 @@ import (
 // produceOld writes records that Kafka's default retention deletes, and new ones that keep their segment.
 func (b bench) produceOld() { b.cluster.ProduceAged(b.t, b.topic, 0, 200, 240*time.Hour, 0) }
 
-// A change, reset or destroy after which brokers may delete data causes a warning with the values
+// A change, reset or destroy after which brokers may delete data stops with the values
 // before and after.
-func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
+func TestChangeThatMayDeleteDataStops(t *testing.T) {
 	const day, hour = "86400000", "3600000"
 	for name, c := range map[string]struct {
 		before, after any // after is nil for a destroy
@@ -51,15 +52,13 @@ func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
 			if c.after != nil {
 				config = b.declare(c.after)
 			}
-			warnings := b.tf.Plan(b.resource, config).Diagnostics.Warnings()
+			said := b.tf.Plan(b.resource, config).Diagnostics
 			if c.lines == nil {
-				warnings.None(t)
+				said.None(t)
 				return
 			}
-			got := warnings.OneWarning(t)
-			if want := "Risk: data_loss:" + b.topic; !strings.HasSuffix(got.Detail, want) {
-				t.Errorf("Detail %q, want %q", got.Detail, want)
-			}
+			said.Warnings().None(t)
+			got := slices.DeleteFunc(said, func(d acctest.Diagnostic) bool { return d.Path == `config["flush.ms"]` }).Stop(t, "data_loss:"+b.topic)
 			for _, line := range c.lines {
 				if !strings.Contains(got.Detail, line) {
 					t.Errorf("%q is not in %q", line, got.Detail)
@@ -73,21 +72,18 @@ func TestChangeThatMayDeleteDataGetsAWarning(t *testing.T) {
 }
 
 // A create can lower retention by setting declared configs and by resetting undeclared ones.
-func TestCreateThatMayDeleteDataGetsAWarning(t *testing.T) {
+func TestCreateThatMayDeleteDataStops(t *testing.T) {
 	b := newBench(t, configs{"cleanup.policy": "compact", "retention.ms": "-1"})
 	b.produceOld()
-	said := b.tf.Plan(b.resource, b.declare(configs{"retention.ms": "1000"})).Diagnostics
-	said.NoErrors(t)
-	text := said.String()
-	for _, want := range []string{"Risk: data_loss:", "cleanup.policy: compact -> delete", "retention.ms: unlimited -> 1 second", "Undeclared configs"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("%q is not in\n%s", want, text)
-		}
-	}
+	config, loss, overwrite := b.declare(configs{"retention.ms": "1000"}), "data_loss:"+b.topic, "overwrite:"+b.topic
+
+	b.tf.Accepting(overwrite).Plan(b.resource, config).Diagnostics.Stop(t, loss).
+		Expect(t, "cleanup.policy: compact -> delete", "retention.ms: unlimited -> 1 second")
+	b.tf.Accepting(loss).Plan(b.resource, config).Diagnostics.Stop(t, overwrite).Expect(t, "Undeclared configs")
 }
 
-// The warning shows no value of a config that is, or was, in a sensitive map.
-func TestDataLossWarningShowsNoSensitiveValue(t *testing.T) {
+// The error shows no value of a config that is, or was, in a sensitive map.
+func TestDataLossErrorShowsNoSensitiveValue(t *testing.T) {
 	const before, after = "8641234567", "3612345"
 	for name, maps := range map[string][2]values{
 		"sensitive":             {{"sensitive_config": configs{"retention.ms": before}}, {"sensitive_config": configs{"retention.ms": after}}},
@@ -100,9 +96,9 @@ func TestDataLossWarningShowsNoSensitiveValue(t *testing.T) {
 			b.tf.Apply(b.resource, maps[0].With("topic", b.topic))
 			b.produceOld()
 			p := b.tf.Plan(b.resource, maps[1].With("topic", b.topic))
-			p.Diagnostics.NoErrors(t)
-			text := p.Diagnostics.Warnings().String()
-			if !strings.Contains(text, "Risk: data_loss:") || strings.Contains(text, before) || name != "sensitive before" && strings.Contains(text, after) {
+			p.Diagnostics.Stop(t, "data_loss:"+b.topic)
+			text := p.Diagnostics.String()
+			if strings.Contains(text, before) || name != "sensitive before" && strings.Contains(text, after) {
 				t.Errorf("%s", text)
 			}
 		})

@@ -3,6 +3,7 @@
 package topicconfig_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -30,9 +31,17 @@ func TestEachChangeToAnEmptyCleanupPolicyHasAWarning(t *testing.T) {
 		"an unknown value":       {typeName, compact, true, declare(orders, values{key: acctest.Unknown}), ""},
 		"an unknown map":         {typeName, compact, true, declare(orders, acctest.Unknown), ""},
 		"another empty config":   {typeName, nil, true, declare(orders, configs{"leader.replication.throttled.replicas": ""}), ""},
-		"a secret has its own":   {typeName, compact, true, values{"topic": orders, "sensitive_config": empty}, ""},
 		"an unmanaged new topic": {wholeTopic, nil, false, values{"name": "new"}, ""},
 	} {
 		t.Run(name, func(t *testing.T) { tt.expect(t, summary, "does not mean the default", "read the next plan") })
 	}
+
+	t.Run("a secret has its own", func(t *testing.T) {
+		c := startFake(t, compact)
+		said := c.tf.Plan(c.importOrders(), values{"topic": orders, "sensitive_config": empty}).Diagnostics
+		said.Stop(t, overwriteOfOrders).Expect(t, "will be empty")
+		if strings.Contains(said.String(), summary) {
+			t.Errorf("The plan has both messages:\n%s", said)
+		}
+	})
 }

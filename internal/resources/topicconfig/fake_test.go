@@ -5,6 +5,7 @@ package topicconfig_test
 import (
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -36,8 +37,9 @@ type fakeCluster struct {
 	refusal atomic.Pointer[kerr.Error]
 	writes  atomic.Int32
 
-	offline  *kmsg.MetadataResponse
-	defaults map[string]*string
+	addresses []string
+	offline   *kmsg.MetadataResponse
+	defaults  map[string]*string
 }
 
 // startFake creates the topic with these configs.
@@ -45,7 +47,7 @@ func startFake(t *testing.T, own configs) *fakeCluster {
 	t.Helper()
 	fake := kfake.MustCluster(kfake.NumBrokers(3))
 	t.Cleanup(fake.Close)
-	c := &fakeCluster{t: t, tf: terraform(t, fake.ListenAddrs()...), defaults: map[string]*string{}}
+	c := &fakeCluster{t: t, tf: terraform(t, fake.ListenAddrs()...), addresses: fake.ListenAddrs(), defaults: map[string]*string{}}
 
 	c.offline = createOrders(t, fake, own)
 	partition := &c.offline.Topics[0].Partitions[0]
@@ -139,6 +141,21 @@ func createOrders(t *testing.T, fake *kfake.Cluster, own configs) *kmsg.Metadata
 		t.Fatal(err)
 	}
 	return metadata
+}
+
+// produce gives the topic a record that is a day old.
+func (c *fakeCluster) produce() {
+	c.t.Helper()
+	client, err := kgo.NewClient(kgo.SeedBrokers(c.addresses...))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer client.Close()
+
+	record := &kgo.Record{Topic: orders, Key: []byte("key"), Timestamp: time.Now().Add(-24 * time.Hour)}
+	if err := client.ProduceSync(c.t.Context(), record).FirstErr(); err != nil {
+		c.t.Fatal(err)
+	}
 }
 
 func (c *fakeCluster) expectWrites(want int32) {

@@ -40,7 +40,7 @@ func TestApplySurvivesTemporaryFaults(t *testing.T) {
 	for _, key := range []kmsg.Key{kmsg.IncrementalAlterConfigs, kmsg.DescribeConfigs} {
 		for name, verdict := range verdicts {
 			t.Run(key.Name()+" "+name, func(t *testing.T) {
-				b := newBench(t, configs{"flush.ms": "5000"})
+				b := newBench(t, configs{"flush.ms": "5000"}).accepting("overwrite")
 				b.tf.Provider["request_timeout"] = "10s"
 				p := b.tf.Plan(b.resource, b.declare(configs{"segment.ms": "3600000"}))
 				p.Diagnostics.NoErrors(t)
@@ -90,7 +90,7 @@ func (b bench) looksBeforeItRepeats() {
 func TestInterruptedApplyKeepsState(t *testing.T) {
 	for _, action := range []acctest.Action{acctest.Create, acctest.Update, acctest.Delete} {
 		t.Run(string(action), func(t *testing.T) {
-			b := newBench(t, configs{"flush.ms": "5000"})
+			b := newBench(t, configs{"flush.ms": "5000"}).accepting("overwrite")
 			config := b.declare(configs{"segment.ms": "3600000"})
 			if action != acctest.Create {
 				b.tf.Apply(b.resource, b.declare(configs{"flush.ms": "5000"}))
@@ -143,7 +143,7 @@ func TestCreateWithoutEffectIsAnError(t *testing.T) {
 		"not reset":     {func(own configs) { own["flush.ms"] = "5000" }, `flush.ms is still set (to "5000") although it was reset`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t, configs{"flush.ms": "5000"})
+			b := newBench(t, configs{"flush.ms": "5000"}).accepting("overwrite")
 			config := b.declare(configs{"segment.ms": "3600000"}).With("timeouts", values{"create": "1s", "update": "1s"})
 			p := b.tf.Plan(b.resource, config)
 			b.rec.Intercept(stale(b.topic, c.lag))
@@ -201,7 +201,7 @@ func TestTimeoutNamesTheMissingEvent(t *testing.T) {
 
 // Apply waits for brokers that show a write late.
 func TestApplyWaitsForBrokersThatShowAWriteLate(t *testing.T) {
-	b := newBench(t, configs{"flush.ms": "5000"})
+	b := newBench(t, configs{"flush.ms": "5000"}).accepting("overwrite")
 	config := b.declare(configs{"segment.ms": "3600000"})
 	p := b.tf.Plan(b.resource, config)
 	var mu sync.Mutex

@@ -79,6 +79,12 @@ func (b bench) applied(config values) bench {
 	return b
 }
 
+// accepting returns the bench with an entry of accept_risks for one risk of its topic.
+func (b bench) accepting(risk string) bench {
+	b.tf = b.tf.Accepting(risk + ":" + b.topic)
+	return b
+}
+
 // quiet fails the test if a write or a validation was sent.
 func (b bench) quiet() {
 	b.t.Helper()

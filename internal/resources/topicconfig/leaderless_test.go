@@ -30,7 +30,15 @@ type configWrite struct {
 	from, to values
 }
 
-// start returns the resource before the write, on a healthy cluster on which an outage fails a plan.
+// accepted returns the entries, and that for the reset of an undeclared minimum if the write is such a create.
+func (w configWrite) accepted(entries ...string) []string {
+	if w.outside[minimumKey] != "" && w.from == nil && w.to["config"] == nil {
+		return append(entries, overwriteOfOrders)
+	}
+	return entries
+}
+
+// start returns the resource before the write, on a healthy cluster.
 func (w configWrite) start(t *testing.T) (*fakeCluster, *acctest.Resource) {
 	t.Helper()
 	c := startFake(t, w.outside)
@@ -42,7 +50,7 @@ func (w configWrite) start(t *testing.T) (*fakeCluster, *acctest.Resource) {
 		c.tf.Apply(r, w.from)
 	}
 
-	c.tf.Provider["fail_on_risks"] = []string{"outage"}
+	c.tf.Provider["accept_risks"] = w.accepted()
 	c.writes.Store(0)
 	return c, r
 }
@@ -78,7 +86,7 @@ func TestMinimumWithoutALeaderStopsPlanAndApply(t *testing.T) {
 			before := r.Raw()
 
 			c.isOffline.Store(true)
-			c.tf.Plan(r.Copy(), w.to).Diagnostics.One(t).Expect(t, "partition 0", "stops this plan", outageOfOrders)
+			c.tf.Plan(r.Copy(), w.to).Diagnostics.Stop(t, "outage:orders").Expect(t, "partition 0", "To make the change anyway")
 			c.tf.ApplyPlan(saved).One(t).Expect(t, "partition 0", "Nothing was written", outageOfOrders)
 			c.expectWrites(0)
 			if after := r.Raw(); after != before {
@@ -92,11 +100,11 @@ func TestMinimumWithoutALeaderStopsPlanAndApply(t *testing.T) {
 	}
 }
 
-func TestMinimumWithoutALeaderIsAWarningUnlessListed(t *testing.T) {
+func TestAcceptedMinimumWithoutALeaderIsAWarning(t *testing.T) {
 	for name, w := range writesOfTheMinimum() {
 		t.Run(name, func(t *testing.T) {
 			c, r := w.start(t)
-			delete(c.tf.Provider, "fail_on_risks")
+			c.tf.Provider["accept_risks"] = w.accepted("outage:orders")
 			c.isOffline.Store(true)
 
 			p := c.tf.Plan(r, w.to)
@@ -114,7 +122,8 @@ func TestEntriesThatAllowAMinimumWithoutALeader(t *testing.T) {
 	}{
 		{"lowered", "outage:orders", 1},
 		{"lowered", "outage:(unknown)", 0},
-		{"create", "outage:(unknown)", 1},
+		{"create", "outage:orders", 1},
+		{"create", "outage:(unknown)", 0},
 		{"new default", "outage:orders", 1},
 		{"new default", "outage:(unknown)", 0},
 		{"new default", "outage:broker/default", 0},
@@ -180,13 +189,13 @@ func TestOnlyARenameWritesTheMinimumOfAReplacement(t *testing.T) {
 	rename.Plan(c.tf.Resource(typeName), config).Diagnostics.None(t)
 	rename.Plan(r, nil).Diagnostics.One(t).Expect(t, outageOfOrders)
 
-	// The outage begins between the two halves of a rename.
+	// The outage begins between the two halves of a rename. A stop would leave the topic without its configs.
 	apply := c.tf.ApplyWalk()
 	c.isOffline.Store(false)
 	apply.Apply(destroy, nil).None(t)
 	c.isOffline.Store(true)
-	apply.Apply(create, nil).One(t).Expect(t, outageOfOrders, "former resource has reset "+minimumKey)
-	c.expectWrites(1)
+	apply.Apply(create, nil).OneWarning(t).Expect(t, outageOfOrders, "The apply does not stop for this")
+	c.expectWrites(2)
 }
 
 func TestOnlyAStoppedMinimumLetsThePartitionGetItsLeader(t *testing.T) {
@@ -219,7 +228,7 @@ func TestOnlyAStoppedMinimumLetsThePartitionGetItsLeader(t *testing.T) {
 	expectLeader(stopped, -1)
 	expectLeader(written, -1)
 
-	h.Provider["fail_on_risks"], h.Provider["accept_risks"] = []string{"outage"}, []string{"outage:" + written}
+	h.Provider["accept_risks"] = []string{"outage:" + written}
 	h.ApplyPlan(toStop).One(t).Expect(t, "Risk: outage:"+stopped)
 	h.ApplyPlan(toWrite).OneWarning(t).Expect(t, "Risk: outage:"+written)
 	h.ApplyPlan(withLeader).None(t)

@@ -50,6 +50,7 @@ func TestRenameWithoutMovedBlockKeepsTheConfigs(t *testing.T) {
 		t.Run(order, func(t *testing.T) {
 			b := newBench(t, nil)
 			b.tf.Apply(b.resource, b.declare(configs{"segment.ms": "3600000", "flush.ms": "5000"}))
+			b = b.accepting("overwrite") // the new resource lacks flush.ms
 			renamed := b.tf.Resource(typeName)
 			next := configs{"segment.ms": "3600000", "segment.bytes": "1048576"}
 			plan := b.tf.Walk()
@@ -115,7 +116,7 @@ func TestDestroyKeepsTheConfigsOfANewResource(t *testing.T) {
 	b.has(set)
 }
 
-// Another topic name replaces the resource. The plan has the warnings about both topics. In any
+// Another topic name replaces the resource. The plan has the risks of both topics. In any
 // order, the former topic is reset and the new one gets the declared configs.
 func TestAnotherTopicNameReplacesTheResource(t *testing.T) {
 	for name, createFirst := range map[string]bool{"destroy first": false, "create before destroy": true} {
@@ -124,6 +125,7 @@ func TestAnotherTopicNameReplacesTheResource(t *testing.T) {
 			other := benchOn(t, b.cluster, configs{"flush.ms": "5000"})
 			b.tf.Apply(b.resource, b.declare(configs{"cleanup.policy": "compact"}))
 			b.produceOld()
+			b.tf = b.tf.Accepting("data_loss:"+b.topic, "overwrite:"+other.topic)
 			p := b.tf.Plan(b.resource, declare(other.topic, configs{"segment.ms": "3600000"}))
 			if p.Action != acctest.Replace || len(p.Diagnostics.Warnings()) != 2 {
 				t.Fatalf("The plan is a %s and says:\n%s", p.Action, p.Diagnostics)

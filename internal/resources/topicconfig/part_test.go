@@ -152,7 +152,11 @@ func TestOptionalConfigIsManagedWhilePresent(t *testing.T) {
 		"unknown":                 {flush, types.MapUnknown(types.StringType), types.MapUnknown(types.StringType), configs{"flush.ms": "5000"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := newOptional(t, configs{"segment.ms": "3600000"})
+			own := configs{}
+			if c.applied.IsNull() {
+				own["segment.ms"] = "3600000"
+			}
+			o := newOptional(t, own)
 			o.create(c.applied)
 			o.warnsWithoutConfig = len(c.applied.Elements()) > 0
 			if planned := o.plan(c.next); !planned.Equal(c.planned) {

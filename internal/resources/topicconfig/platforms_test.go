@@ -11,7 +11,7 @@ import (
 )
 
 // Some services report inherited configs as set on the topic. The provider shows them as undeclared
-// configs, in the warning of a create and as drift. With unmanaged_keys it ignores them.
+// configs, in the error of a create and as drift. With unmanaged_keys it ignores them.
 func TestInheritedConfigsThatAServiceReportsAsSetCanBeUnmanaged(t *testing.T) {
 	callsThemOwn := func(own configs) { own["flush.ms"], own["flush.messages"] = "5000", "100" }
 	for _, action := range []acctest.Action{acctest.Create, acctest.Update} {
@@ -25,11 +25,8 @@ func TestInheritedConfigsThatAServiceReportsAsSetCanBeUnmanaged(t *testing.T) {
 			b.rec.Intercept(stale(b.topic, callsThemOwn))
 			p := b.tf.Plan(b.resource, config)
 			if action == acctest.Create {
-				warning := p.Diagnostics.OneWarning(t)
-				if warning.Summary != fmt.Sprintf("Undeclared configs of topic %q will be reset", b.topic) ||
-					!strings.Contains(warning.Detail, "  flush.messages = \"100\"\n  flush.ms = \"5000\"\n") {
-					t.Errorf("%s", warning)
-				}
+				p.Diagnostics.Stop(t, "overwrite:"+b.topic).Expect(t, fmt.Sprintf("Undeclared configs of topic %q will be reset", b.topic),
+					"  \"flush.messages\" = \"100\"\n  \"flush.ms\" = \"5000\"\n")
 			} else {
 				planned(t, p, acctest.Update, configs{"segment.ms": "3600000"})
 				b.inState(configs{"segment.ms": "3600000", "flush.ms": "5000", "flush.messages": "100"})

@@ -45,7 +45,6 @@ func TestLossAfterAChangeByHandStopsTheApplyUnlessItIsAccepted(t *testing.T) {
 // The apply has no entry of accept_risks, and the records came after the plan.
 func TestApprovedChangesAreNotJudgedAgain(t *testing.T) {
 	b := newBench(t, nil)
-	b.tf.Provider["fail_on_risks"] = []string{"data_loss"}
 	wanted := configs{"retention.ms": oneDay, "flush.ms": "2000"}
 	p := b.savedUpdate(b.declare(configs{"retention.ms": "-01", "flush.ms": "1000"}), b.declare(wanted))
 	b.outside(map[string]any{"flush.ms": "3000"})
@@ -74,7 +73,6 @@ func TestLaggingBrokerStopsNothing(t *testing.T) {
 	for _, action := range []acctest.Action{acctest.Create, acctest.Update} {
 		t.Run(string(action), func(t *testing.T) {
 			b := newBench(t, retention(oneDay))
-			b.tf.Provider["fail_on_risks"] = []string{"data_loss"}
 			if action == acctest.Update {
 				b.applied(b.declare(retention(oneDay)))
 			}
@@ -101,21 +99,24 @@ func TestLaggingBrokerStopsNothing(t *testing.T) {
 	}
 }
 
-func TestEntryForAnUnknownNameAlsoPassesTheApply(t *testing.T) {
+func TestEntryForAnUnknownNamePassesOnlyThePlan(t *testing.T) {
 	b := newBench(t, retention("-1"))
 	b.produceOld()
-	b.tf.Provider["fail_on_risks"], b.tf.Provider["accept_risks"] = []string{"data_loss"}, []string{"unread_data_loss:(unknown)"}
+	b.tf = b.tf.Accepting(ofUnknownName)
 
 	config := b.declare(retention(oneDay))
 	p := b.tf.Plan(b.resource, config.With("topic", acctest.Unknown))
-	b.tf.ApplyWalk().Apply(p, config).NoErrors(t)
+	p.Diagnostics.NoErrors(t)
+	b.tf.ApplyWalk().Apply(p, config).Stop(t, "data_loss:"+b.topic)
+	b.has(retention("-1"))
+
+	b.tf.Accepting("data_loss:"+b.topic).ApplyWalk().Apply(p, config).NoErrors(t)
 	b.has(retention(oneDay))
 }
 
 func TestTopicOfTheSameApplyIsNoRisk(t *testing.T) {
 	t.Parallel()
 	h, name := acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)
-	h.Provider["fail_on_risks"] = []string{"data_loss", "key_order"}
 	topic := h.Plan(h.Resource("kafka_topic"), values{"name": name})
 	config := h.Plan(h.Resource(typeName), declare(name, configs{"cleanup.policy": "compact"}))
 	growth := h.Plan(h.Resource("kafka_topic_assignment"), values{"topic": name, "partitions": 5})
@@ -132,7 +133,6 @@ func TestTopicOfTheSameApplyIsNoRisk(t *testing.T) {
 func TestCreateMayRestoreWhatTheSameApplyHasReset(t *testing.T) {
 	b := newBench(t, nil)
 	destroy := b.savedUpdate(b.declare(retention(oneDay)), nil)
-	b.tf.Provider["fail_on_risks"] = []string{"data_loss"}
 	create := b.tf.Plan(b.tf.Resource(typeName), b.declare(retention(twoDays)))
 
 	w := b.tf.ApplyWalk()
@@ -141,14 +141,27 @@ func TestCreateMayRestoreWhatTheSameApplyHasReset(t *testing.T) {
 	b.has(retention(twoDays))
 }
 
-func TestValueOutsideTheStateIsJudgedWithoutStoppingEachApply(t *testing.T) {
+// The record comes after the plan.
+func TestCreateAfterAResetOnlyWarnsOfALoss(t *testing.T) {
+	c, former := configWrite{resource: typeName, from: declare(orders, retention(twoDays))}.start(t)
+	destroy, create := c.tf.Plan(former, nil), c.tf.Plan(c.tf.Resource(typeName), declare(orders, retention("3600000")))
+	c.produce()
+
+	c.tf.ApplyPlan(create).Stop(t, "data_loss:orders")
+	c.expectWrites(0)
+
+	w := c.tf.ApplyWalk()
+	w.Apply(destroy, nil).None(t)
+	w.Apply(create, nil).OneWarning(t).Expect(t, "The apply does not stop for this", "Risk: data_loss:orders")
+	c.expectWrites(2)
+}
+
+func TestValueOutsideTheStateIsJudgedInTheApply(t *testing.T) {
 	b := newBench(t, retention("-1"))
 	p := b.savedUpdate(b.declare(configs{}).With("unmanaged_keys", []string{"retention.ms"}), b.declare(retention(oneDay)))
 
-	b.tf.Provider["fail_on_risks"] = []string{"data_loss"}
-	b.tf.ApplyPlan(p).One(t).Expect(t, `retention.ms = "-1"`, "Risk: data_loss:"+b.topic)
-	delete(b.tf.Provider, "fail_on_risks")
-	b.tf.ApplyPlan(p).OneWarning(t).Expect(t, "unlimited -> 1 day", "Risk: data_loss:"+b.topic)
+	b.tf.ApplyPlan(p).Stop(t, "data_loss:"+b.topic).Expect(t, `retention.ms = "-1"`)
+	b.tf.Accepting("data_loss:"+b.topic).ApplyPlan(p).OneWarning(t).Expect(t, "unlimited -> 1 day", "Risk: data_loss:"+b.topic)
 }
 
 func TestAccTopicConfig_deletedBlockWithAChangeThatThePlanHasShown(t *testing.T) {
@@ -159,6 +172,7 @@ func TestAccTopicConfig_deletedBlockWithAChangeThatThePlanHasShown(t *testing.T)
 	b.produceOld()
 
 	w.Write("main.tf", cli.ProviderBlock(b.cluster.BootstrapServers()))
+	w.AcceptRisks("data_loss:" + b.topic)
 	w.Run("apply", "-auto-approve").Succeeds().Says("unlimited -> 7 days", "1 destroyed").SaysNot("Apply replaced")
 	b.has(configs{})
 }

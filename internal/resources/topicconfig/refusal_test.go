@@ -50,7 +50,7 @@ const correct = " Correct the configuration; nothing was written."
 func TestRejectedConfigIsAnErrorOfThePlan(t *testing.T) {
 	for name, c := range refusals {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t, configs{"flush.ms": "1000"})
+			b := newBench(t, configs{"flush.ms": "1000"}).accepting("overwrite")
 			detail := strings.ReplaceAll(c.detail, "%s", b.topic) + correct
 			created := b.tf.Plan(b.resource, b.declare(c.config)).Diagnostics.One(t)
 			want := acctest.Diagnostic{Path: c.path, Summary: fmt.Sprintf("Kafka rejected the planned create of the configs of topic %q", b.topic), Detail: detail}

@@ -45,6 +45,8 @@ func TestAccTopicConfig_replacementKeepsUnmanagedConfigs(t *testing.T) {
 	}
 
 	write(2, nil, `["*.ms"]`)
+	// The new entry matches flush.ms, which the resources have declared and so reset.
+	w.AcceptRisks("overwrite:"+topics["option"], "overwrite:"+topics["triggered"], "overwrite:"+topics["created_first"])
 	w.Run("taint", "kafka_topic_config.tainted").Succeeds()
 	w.Run("plan", "-out=saved", "-replace=kafka_topic_config.option", "-replace=kafka_topic_config.created_first").Succeeds()
 	applied := w.Run("apply", "saved").Succeeds().Says("4 added, 1 changed, 4 destroyed")

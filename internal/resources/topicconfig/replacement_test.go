@@ -66,7 +66,10 @@ func TestReplacementKeepsTheConfigsThatAnUpdateKeeps(t *testing.T) {
 					c.tf.Walk().Refresh(r).None(t)
 				}
 
-				said := c.tf.ApplyPlan(plan(c.tf.Walk(), r, tt.config))
+				c.tf = c.tf.Accepting(overwriteOfOrders)
+				planned := plan(c.tf.Walk(), r, tt.config)
+				planned.Diagnostics.NoErrors(t)
+				said := c.tf.ApplyPlan(planned)
 				said.NoErrors(t)
 				if action == "update" { // Only the plan after its apply sees the configs of a removed entry.
 					c.tf.Apply(r, tt.config)
@@ -97,7 +100,8 @@ func TestReplacementKeepsAConfigThatAnotherToolSetAfterTheLastApply(t *testing.T
 	c.tf.Apply(c.tf.Resource(typeName), leaving("*").With("config", configs{"retention.ms": "-1"}))
 	c.tf.Walk().Refresh(r).None(t)
 
-	c.tf.ApplyPlan(c.tf.Walk().Replace(r, leaving("*"))).OneWarning(t).Expect(t, keptByReplacement, ": retention.ms.")
+	plan := c.tf.Accepting(overwriteOfOrders).Walk().Replace(r, leaving("*"))
+	c.tf.ApplyPlan(plan).OneWarning(t).Expect(t, keptByReplacement, ": retention.ms.")
 	c.expectNames("retention.ms")
 }
 
@@ -117,7 +121,8 @@ func TestDestroyAfterAFailedReplacementResetsAllConfigsOfTheState(t *testing.T) 
 		t.Run(name, func(t *testing.T) {
 			c := startFake(t, configs{"flush.ms": "1", "retention.ms": "-1"})
 			r := c.importOrders()
-			plan := c.tf.Walk().Replace(r, config)
+			plan := c.tf.Accepting(overwriteOfOrders).Walk().Replace(r, config)
+			plan.Diagnostics.NoErrors(t)
 
 			c.refusal.Store(kerr.TopicAuthorizationFailed)
 			said := c.tf.ApplyPlan(plan)

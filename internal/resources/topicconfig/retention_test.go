@@ -3,6 +3,8 @@
 package topicconfig_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -18,18 +20,34 @@ func aboutTheUnit(t *testing.T, plan *acctest.Plan) acctest.Diagnostics {
 func TestWhichRetentionsLookLikeAnotherUnit(t *testing.T) {
 	tf := startFake(t, nil).tf
 
-	for value, warns := range map[string]bool{
-		"1": true, "7": true, "+7": true, "168": true, "1000": true, "604800": true, "3599999": true,
-		"-1": false, "0": false, "60000": false, "600000": false, "3600000": false, "3600001": false,
+	const quiet, warns, stops = "nothing", "a warning", "a stop"
+	for value, want := range map[string]string{
+		"1": stops, "7": stops, "+7": stops, "168": stops, "604800": stops, "2592000": stops, "3599999": stops,
+		"1000": warns, "30000": warns,
+		"-1": quiet, "60000": quiet, "600000": quiet, "3600000": quiet, "3600001": quiet,
 	} {
-		got := aboutTheUnit(t, tf.Plan(tf.Resource(typeName), declare(orders, configs{"retention.ms": value})))
-		if (len(got) == 1) != warns || warns && got[0].Contains(value) {
-			t.Errorf("%q: %s", value, got)
-		}
+		t.Run(value+" is "+want, func(t *testing.T) {
+			got := aboutTheUnit(t, tf.For(t).Plan(tf.Resource(typeName), declare(orders, configs{"retention.ms": value})))
+			switch want {
+			case quiet:
+				got.None(t)
+				return
+			case warns:
+				expectFolded(t, got, wrongUnit)
+			case stops:
+				got.Stop(t, "data_loss:orders")
+			}
+			if facts, _, _ := strings.Cut(got[0].Detail, "To make the change"); strings.Contains(facts, value) {
+				t.Errorf("The message has the value: %s", got)
+			}
+		})
 	}
+
+	zero := tf.Plan(tf.Resource(typeName), declare(orders, configs{"retention.ms": "0"}))
+	zero.Diagnostics.Stop(t, "data_loss:orders").Expect(t, "Retention keeps no records")
 }
 
-func TestEachWriteOfARetentionHasTheWarningAboutItsUnit(t *testing.T) {
+func TestEachWriteOfARetentionStopsForItsUnit(t *testing.T) {
 	short, other, ofBrokers := configs{"retention.ms": "7"}, configs{"retention.ms": "168"}, configs{"log.retention.ms": "7"}
 	partly := values{"retention.ms": "7", "flush.ms": acctest.Unknown}
 	unknownMap := values{"topic": orders, "sensitive_config": acctest.Unknown}
@@ -38,7 +56,7 @@ func TestEachWriteOfARetentionHasTheWarningAboutItsUnit(t *testing.T) {
 		resource string
 		imports  bool
 		config   values
-		// names is the object in the warning, or empty if there is none.
+		// names is the object in the message, or empty if there is none.
 		names string
 	}{
 		"a takeover":                {typeName, false, declare(orders, short), `"orders"`},
@@ -58,34 +76,23 @@ func TestEachWriteOfARetentionHasTheWarningAboutItsUnit(t *testing.T) {
 		"a reset":                   {typeName, true, declare(orders, configs{}), ""},
 		"an unknown value":          {typeName, true, declare(orders, values{"retention.ms": acctest.Unknown}), ""},
 		"a sensitive value":         {typeName, true, values{"topic": orders, "sensitive_config": configs{"retention.ms": "604800"}}, ""},
-		"the retention of deletion": {typeName, false, declare(orders, configs{"delete.retention.ms": "7"}), ""},
+		"the retention of deletion": {typeName, false, declare(orders, configs{"delete.retention.ms": "7", "retention.ms": "168"}), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tf := startFake(t, other).tf
-			r := tf.Resource(tt.resource)
-			if tt.imports {
-				tf.Walk().Import(r, orders).None(t)
-			}
-
-			got := aboutTheUnit(t, tf.Plan(r, tt.config))
-			if tt.names == "" {
-				got.None(t)
-				return
-			}
-			expectFolded(t, got, wrongUnit, tt.names, "milliseconds", "less than an hour")
-			aboutTheUnit(t, tf.ApplyWalk().Plan(r, tt.config)).None(t)
+			slip{tt.resource, other, tt.imports, tt.config, tt.names}.expectLoss(t, wrongUnit, "milliseconds", "less than an hour")
 		})
 	}
 }
 
 // Terraform drops the warnings of the plan that creates the new topic.
-func TestReplacedTopicHasTheWarningAboutTheUnit(t *testing.T) {
+func TestReplacedTopicHasTheFindingAboutTheUnit(t *testing.T) {
 	tf := startFake(t, nil).tf
 	r, config := tf.Resource(wholeTopic), values{"name": "former", "partitions": 2, "deletion_protection": false}
 	tf.Apply(r, config)
 
 	for _, replaced := range []values{config.With("name", "next"), config.With("partitions", 1)} {
 		aboutTheUnit(t, tf.Plan(r, replaced)).None(t)
-		aboutTheUnit(t, tf.Plan(r, replaced.With("config", configs{"retention.ms": "7"}))).OneWarning(t)
+		aboutTheUnit(t, tf.Plan(r, replaced.With("config", configs{"retention.ms": "30000"}))).OneWarning(t)
+		aboutTheUnit(t, tf.Plan(r, replaced.With("config", configs{"retention.ms": "7"}))).Stop(t, fmt.Sprint("data_loss:", replaced["name"]))
 	}
 }

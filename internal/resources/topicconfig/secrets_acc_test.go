@@ -54,7 +54,7 @@ func (s secretConfig) set() map[string]string {
 func randomNumber(first, scale int64) string { return fmt.Sprint(first*scale + rand.Int64N(scale)) }
 
 // A sensitive value is marked as sensitive in plan and state, and is not in any output or log. A
-// write-only value is not in any file. The warning about data loss, which has the values before and
+// write-only value is not in any file. The risk of data loss, which has the values before and
 // after, shows neither.
 func TestAccTopicConfig_secrets(t *testing.T) {
 	t.Parallel()
@@ -90,6 +90,8 @@ func TestAccTopicConfig_secrets(t *testing.T) {
 	two := secretConfig{topic: topic, canary: randomNumber(9, digits18), sensitive: randomNumber(6, digits18), writeOnly: randomNumber(313, digits12), version: 2}
 	secrets := []string{one.sensitive, one.writeOnly, two.sensitive, two.writeOnly}
 	two.write(w, block)
+	w.Scan(w.Run("plan").Exits(cli.Failed).Says("Risk: data_loss:"+topic)).Hides(topic, secrets...)
+	w.AcceptRisks("data_loss:" + topic)
 	rotated := w.Run("apply", "-auto-approve").Succeeds().Says("retention.ms: (sensitive value) -> (sensitive value)",
 		"0 added, 1 changed, 0 destroyed")
 	w.Scan(rotated).Hides(two.canary, secrets...)

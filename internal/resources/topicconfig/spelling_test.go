@@ -83,7 +83,7 @@ func TestOnlyTheChangedValueIsWritten(t *testing.T) {
 func TestSimilarValuesAreDifferent(t *testing.T) {
 	b := newBench(t, nil)
 	b.applied(b.declare(configs{"cleanup.policy": "compact,delete", "retention.ms": "100000", "min.cleanable.dirty.ratio": "0.5"}))
-	for key, value := range map[string]string{"cleanup.policy": "delete,compact", "min.cleanable.dirty.ratio": "0.05", "retention.ms": "100001"} {
+	for key, value := range map[string]string{"cleanup.policy": "delete,compact", "min.cleanable.dirty.ratio": "0.05", "retention.ms": "101000"} {
 		next := configs{"cleanup.policy": "compact,delete", "retention.ms": "100000", "min.cleanable.dirty.ratio": "0.5"}
 		next[key] = value
 		plans(t, b.tf.Plan(b.resource, b.declare(next)), acctest.Update, next)

@@ -61,11 +61,13 @@ func TestResetNamesTheVariableThatWouldHavePreventedIt(t *testing.T) {
 			imported := tf.Resource(typeName)
 			tf.Walk().Import(imported, orders).None(t)
 
-			for _, r := range []*acctest.Resource{tf.Resource(typeName), imported} {
-				got := tf.Plan(r, declare(orders, fewer)).Diagnostics.OneWarning(t)
+			for _, got := range []acctest.Diagnostic{
+				tf.Plan(tf.Resource(typeName), declare(orders, fewer)).Diagnostics.Stop(t, overwriteOfOrders),
+				tf.Plan(imported, declare(orders, fewer)).Diagnostics.OneWarning(t),
+			} {
 				got.Expect(t, `Undeclared configs of topic "orders" will be reset`, "flush.ms")
 				if got.Contains(ignored) != tt.names {
-					t.Errorf("The warning is %s", got)
+					t.Errorf("The message is %s", got)
 				}
 			}
 		})

@@ -55,9 +55,14 @@ func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
 				}
 				b.rec.Reset()
 				p := b.tf.Plan(b.resource, config)
-				if config["topic"] == acctest.Unknown {
+				switch {
+				case name == "everything": // an unknown map may have a retention
+					p.Diagnostics.Stop(t, ofUnknownName)
+					p = b.tf.Accepting(ofUnknownName).Plan(b.resource, config)
 					p.Diagnostics.OneWarning(t).Expect(t, unlistedResets)
-				} else {
+				case config["topic"] == acctest.Unknown:
+					p.Diagnostics.OneWarning(t).Expect(t, unlistedResets)
+				default:
 					p.Diagnostics.None(t)
 				}
 				if config["topic"] == acctest.Unknown && action == acctest.Update {

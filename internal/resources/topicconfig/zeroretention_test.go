@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-func TestEachChangeToARetentionOfZeroHasAWarning(t *testing.T) {
+func TestEachChangeToARetentionOfZeroStops(t *testing.T) {
 	const summary, ms, size = "Retention keeps no records", "retention.ms", "retention.bytes"
 	noTime, noSize, both := configs{ms: "0"}, configs{size: "0"}, configs{ms: "0", size: "0"}
 	noLimit, ofBrokers := configs{ms: "-1", size: "-1"}, configs{"log.retention.ms": "0", "log.retention.bytes": "0"}
@@ -41,6 +41,27 @@ func TestEachChangeToARetentionOfZeroHasAWarning(t *testing.T) {
 		"a sensitive value":   {typeName, nil, true, values{"topic": orders, "sensitive_config": noSize}, ""},
 		"other retentions":    {typeName, nil, true, declare(orders, configs{"delete.retention.ms": "0", "local.retention.bytes": "0"}), ""},
 	} {
-		t.Run(name, func(t *testing.T) { tt.expect(t, summary, "write -1") })
+		t.Run(name, func(t *testing.T) { tt.expectLoss(t, summary, "write -1") })
 	}
+}
+
+func TestRetentionOfACompactedTopicIsOnlyAWarning(t *testing.T) {
+	tf := startFake(t, nil).tf
+
+	for value, summary := range map[string]string{"0": "Retention keeps no records", "7": wrongUnit} {
+		plan := func(policy string) acctest.Diagnostics {
+			return withSummary(t, tf.Plan(tf.Resource(typeName), declare(orders, configs{"retention.ms": value, "cleanup.policy": policy})), summary)
+		}
+		expectFolded(t, plan("compact"), summary+` for topic "orders"`)
+		plan("compact,delete").Stop(t, "data_loss:orders")
+	}
+}
+
+func TestRetentionThatDeletesRecordsHasOneError(t *testing.T) {
+	c := startFake(t, configs{"retention.ms": "-1"})
+	c.produce()
+
+	said := c.tf.Plan(c.importOrders(), declare(orders, configs{"retention.ms": "0"})).Diagnostics
+	said.Stop(t, "data_loss:orders").Expect(t, `Records of topic "orders" will be deleted`)
+	said.Warning(t, "Retention keeps no records").Expect(t, "write -1")
 }
