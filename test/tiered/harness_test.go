@@ -41,7 +41,7 @@ func with(base, more configs) configs {
 	return all
 }
 
-// harness is a provider that sees only the topics of its test, and fails on all risks.
+// harness is a provider that sees only the topics of its test, and also fails on all unchecked risks.
 type harness struct {
 	*acctest.Harness
 	t      *testing.T

@@ -3,8 +3,10 @@
 package tiered_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -14,56 +16,83 @@ const overestimate = "KAFKA-20732"
 
 var sizeLimit = configs{"retention.bytes": "1073741824"}
 
-// expectNote fails the test unless the plan passes, and has one note that names exactly these topics, or none without topics.
-func (h harness) expectNote(plan *acctest.Plan, topics ...string) {
+// expectStops fails the test unless the errors of a plan are those about the overestimate for exactly these topics.
+// A Kafka without the fault has none.
+func (h harness) expectStops(plan *acctest.Plan, topics ...string) {
 	h.t.Helper()
-	plan.Diagnostics.NoErrors(h.t)
+	if !testbed.Has(testbed.TieredOverestimate) {
+		topics = nil
+	}
 
-	var notes acctest.Diagnostics
-	for _, d := range plan.Diagnostics {
-		if d.Contains(overestimate) {
-			notes = append(notes, d)
-		}
+	stops := plan.Diagnostics.Errors()
+	if len(stops) != len(topics) || strings.Count(plan.Diagnostics.String(), overestimate) != len(topics) {
+		h.t.Fatalf("Not one error for each of %v:\n%s", topics, plan.Diagnostics)
 	}
-	if len(topics) == 0 || !testbed.Has(testbed.TieredOverestimate) {
-		notes.None(h.t)
-		return
+	for _, name := range topics {
+		stops.Expect(h.t, fmt.Sprintf("A move can delete the oldest records of topic %q", name), "Risk: data_loss:"+name)
 	}
-	notes.OneWarning(h.t).Expect(h.t, "A move can delete the oldest records", "set for: "+strings.Join(topics, ", ")+". ")
 }
 
-func TestPlanNotesANewReplicaThatLeadsAtOnce(t *testing.T) {
+func TestPlanStopsANewReplicaThatLeadsAtOnce(t *testing.T) {
 	h := newHarness(t)
 	limited, unlimited := h.create("limited", with(tiered, sizeLimit)), h.create("unlimited", tiered)
-	local := h.create("local", with(plain, sizeLimit))
+	local, second, empty := h.create("local", with(plain, sizeLimit)), h.create("second", limited.configs), h.create("empty", limited.configs)
+	for _, of := range []topic{limited, unlimited, local, second} {
+		h.Cluster.ProduceRecords(t, of.name, 1, testbed.Records{Count: 1})
+	}
 
 	assign := func(of topic, replicas ...int32) *acctest.Plan {
 		return h.Walk().Plan(h.Resource("kafka_topic_assignment"), values{"topic": of.name, "assignment": values{"0": replicas}})
 	}
-	h.expectNote(assign(limited, 2, 1), limited.name)
-	h.expectNote(assign(limited, 1, 2))
-	h.expectNote(assign(unlimited, 2, 1))
-	h.expectNote(assign(local, 2, 1))
+	h.expectStops(assign(limited, 2, 1), limited.name)
+	h.expectStops(assign(limited, 1, 2))
+	h.expectStops(assign(unlimited, 2, 1))
+	h.expectStops(assign(local, 2, 1))
+	h.expectStops(assign(empty, 2, 1))
 
 	t.Log("The configs that a kafka_topic plans count, because it writes them first.")
 	move := func(of topic, own configs) *acctest.Plan {
 		return h.Walk().Plan(of.resource, of.config.With("placement", values{"brokers": []int32{2}}).With("config", own))
 	}
-	h.expectNote(move(limited, limited.configs), limited.name)
-	h.expectNote(move(limited, tiered))
-	h.expectNote(move(unlimited, limited.configs), unlimited.name)
-	h.expectNote(move(local, limited.configs), local.name)
+	h.expectStops(move(limited, limited.configs), limited.name)
+	h.expectStops(move(limited, tiered))
+	h.expectStops(move(unlimited, limited.configs), unlimited.name)
+	h.expectStops(move(local, limited.configs), local.name)
 
-	t.Log("A balance has one note for all its topics, and its apply has none.")
-	second := h.create("second", limited.configs)
-	plan := h.Walk().Plan(h.Resource("kafka_cluster_balance"), values{"brokers_to_empty": []int32{1}})
-	h.expectNote(plan, limited.name, second.name)
-
-	applied := h.ApplyPlan(plan)
-	if applied.NoErrors(t); strings.Contains(applied.String(), overestimate) {
-		t.Errorf("The apply says:\n%s", applied)
-	}
-	if s := h.Cluster.Spread(t, h.prefix); s.Replicas[2] != 4 {
+	t.Log("A balance needs an entry for each of its topics.")
+	balance, drain := h.Resource("kafka_cluster_balance"), values{"brokers_to_empty": []int32{1}}
+	h.expectStops(h.Plan(balance, drain), limited.name, second.name)
+	h.Accepting("data_loss:"+limited.name, "data_loss:"+second.name).Apply(balance, drain)
+	if s := h.Cluster.Spread(t, h.prefix); s.Replicas[2] != 5 {
 		t.Errorf("The brokers have the replicas %v", s.Replicas)
 	}
+}
+
+// These are the steps of the guide. The topic has 10.3 MiB, so a leader that counted the local 1.7 MiB twice would
+// delete its oldest record.
+func TestReplicaThatFollowsFirstKeepsAllRecords(t *testing.T) {
+	testbed.Needs(t, testbed.TieredOverestimate)
+	h := newHarness(t)
+	orders := h.create("orders", with(tiered, configs{"retention.bytes": fmt.Sprint(21 * mebibyte / 2)}))
+	h.Cluster.ProduceRecords(t, orders.name, 1, large)
+	h.Cluster.WaitLocalStart(t, 10, orders.name)
+
+	on := func(replicas ...int32) values {
+		return orders.config.With("placement", nil).With("replication_factor", nil).With("assignment", values{"0": replicas})
+	}
+	h.Plan(orders.resource, on(2)).Diagnostics.Stop(t, "data_loss:"+orders.name).Expect(t, "keep a present replica first", `"Tiered storage"`)
+
+	h.Apply(orders.resource, on(1))
+	h.Apply(orders.resource, on(1, 2))
+	waitForTieringTasks()
+	h.Accepting("outage:"+orders.name).Apply(orders.resource, on(2))
+	h.Empty(orders.resource, on(2))
+
+	waitForTieringTasks()
+	h.expectRecords(orders.name, large.Count)
+}
+
+// waitForTieringTasks stands for the minute of the guide. These brokers run the tasks each second, not every 30 seconds.
+func waitForTieringTasks() {
+	time.Sleep(3 * time.Second) // no request shows that a task has run
 }

@@ -47,8 +47,7 @@ func TestTieringIsTurnedOnAndOff(t *testing.T) {
 
 	off := orders.with(configs{"remote.storage.enable": "false", "remote.log.delete.on.disable": "true"})
 	h.Plan(orders.resource, off).Diagnostics.One(t).Expect(t, "up to 10 records (about 8.6 MiB)", "Risk: data_loss:"+orders.name)
-	h.Provider["fail_on_risks"] = []string{}
-	h.Apply(orders.resource, off).NoErrors(t)
+	h.Accepting("data_loss:"+orders.name).Apply(orders.resource, off).NoErrors(t)
 	h.Empty(orders.resource, off)
 
 	h.waitStart(orders.name, 10)
@@ -71,8 +70,7 @@ func TestEndOfTieredStorageNeverPassesInSilence(t *testing.T) {
 		return
 	}
 
-	h.Provider["fail_on_risks"] = []string{}
-	h.Apply(orders.resource, orders.config.With("config", plain)).NoErrors(t)
+	h.Accepting("data_loss:"+orders.name).Apply(orders.resource, orders.config.With("config", plain)).NoErrors(t)
 	if !testbed.Has(testbed.Quorum) {
 		t.Log("With ZooKeeper, a running broker of Kafka 3.9 stores the change and applies it at its next start.")
 		h.Cluster.Repair(t, 1)
@@ -111,8 +109,7 @@ func TestTieredStorageDeletesWithAnEmptyPolicy(t *testing.T) {
 	on := ledger.with(configs{"remote.storage.enable": "true"})
 	h.Plan(ledger.resource, on).Diagnostics.One(t).Expect(t, "up to 3 records", "Risk: data_loss:"+ledger.name)
 
-	h.Provider["fail_on_risks"] = []string{}
-	h.Apply(ledger.resource, on).NoErrors(t)
+	h.Accepting("data_loss:"+ledger.name).Apply(ledger.resource, on).NoErrors(t)
 	h.waitStart(ledger.name, 3)
 }
 

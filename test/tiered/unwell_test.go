@@ -46,8 +46,8 @@ func TestPlanJobThatCanOnlyReadWhileABrokerIsDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	job := acctest.New(t, values{
-		"bootstrap_servers": servers, "fail_on_risks": []string{"data_loss", "unread_data_loss"},
-		"sasl": values{"mechanism": testbed.Plain, "username": planUser, "password": planPassword},
+		"bootstrap_servers": servers,
+		"sasl":              values{"mechanism": testbed.Plain, "username": planUser, "password": planPassword},
 	})
 	errorsOf := func(topic string, change configs) acctest.Diagnostics {
 		return job.Plan(job.Resource("kafka_topic_config"), values{"topic": topic, "config": with(tiered, change)}).Diagnostics.Errors()
