@@ -22,7 +22,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// newEmpty returns a topic without records, whose plans fail on all risks.
+// newEmpty returns a topic without records, whose plans also fail on each risk that was not checked.
 func newEmpty(t *testing.T, name string, configs values) inUse {
 	t.Helper()
 	h := acctest.NewHarness(t, testbed.Shared(t))
@@ -140,10 +140,7 @@ func TestOnePlanNamesAllRisksOfATopic(t *testing.T) {
 	renamed := u.config.With("name", u.name+"-2").With("config", values{"max.message.bytes": "10"})
 	u.Plan(u.resource, renamed).Diagnostics.Errors().Expect(t, "Risk: data_loss:"+u.name, "Risk: outage:"+u.name+"-2")
 
-	u.Provider["fail_on_risks"] = []string{}
-	config := u.config.With("replication_factor", 2)
-	u.Apply(u.resource, config)
-	u.Provider["fail_on_risks"] = []string{"outage", "key_order"}
+	u.Apply(u.resource, u.config.With("replication_factor", 2))
 	u.plan("partitions", 2).Diagnostics.Errors().Expect(t, "only one replica", "Risk: key_order:"+u.name)
 }
 
@@ -250,7 +247,8 @@ func TestChangelogLosesCompaction(t *testing.T) {
 	if err := changelog.Client.ProduceSync(t.Context(), record).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	changelog.plan("config", values{}).Diagnostics.OneWarning(t).Expect(t, "Compaction ends", changelog.name)
+	changelog.plan("config", values{}).Diagnostics.Stop(t, "overwrite:"+changelog.name).Expect(t, "shortens a retention")
+	changelog.plan("config", values{"cleanup.policy": "delete"}).Diagnostics.OneWarning(t).Expect(t, "Compaction ends", changelog.name)
 
 	input.join(t, application, "consumer", "stream")
 	changelog.plan("config", values{}).Diagnostics.One(t).Expect(t, fmt.Sprintf("application %q", application), "\nRisk: data_loss:"+changelog.name)

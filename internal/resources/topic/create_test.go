@@ -234,7 +234,7 @@ func TestTopicOfAnotherToolIsNotTakenOver(t *testing.T) {
 	set := map[string]string{"retention.ms": "3600000"}
 	for name, config := range map[string]values{
 		"other partitions": {"partitions": 3, "config": set}, "other replicas": {"replication_factor": 1, "config": set},
-		"more configs": {}, "fewer configs": {"config": map[string]string{"retention.ms": "1", "segment.ms": "9000"}},
+		"more configs": {}, "fewer configs": {"config": map[string]string{"retention.ms": "3600000", "segment.ms": "9000"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(t)

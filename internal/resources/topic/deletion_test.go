@@ -29,6 +29,7 @@ func TestPatternDoesNotMakeAnInternalTopicDeletable(t *testing.T) {
 	b := newBench(t)
 	r := b.Upgrade(kafkaTopic, 0, `{"id": "__consumer_offsets", "name": "__consumer_offsets"}`)
 	b.Provider["deletable_topics"] = []string{"*", "__*"}
+	b.Provider["accept_risks"] = []string{"outage:__consumer_offsets", "unread_data_loss:__consumer_offsets"}
 	b.Walk().Plan(r, nil).Diagnostics.One(t).Expect(t, "protected from deletion")
 
 	b.Cluster.Commit(t, b.topic, b.Cluster.UniqueTopic(t, 1, 1), 0) // so that the topic exists and has records

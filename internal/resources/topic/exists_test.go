@@ -25,6 +25,7 @@ func TestTopicThatAppearsAfterThePlanMayBeThatOfAClient(t *testing.T) {
 func TestOnlyAChangedNameNeedsARemovalFromTheState(t *testing.T) {
 	brokers := loadedCluster(t, []string{"orders", "payments"}).ListenAddrs()
 	tf := acctest.New(t, values{"bootstrap_servers": brokers, "plan_validation": "off", "deletable_topics": []string{"orders"}})
+	tf = tf.Accepting("unread_data_loss:orders")
 	orders, taken := tf.Resource(kafkaTopic), values{"name": "payments"}
 	tf.Walk().Import(orders, "orders").NoErrors(t)
 

@@ -4,6 +4,7 @@ package topic_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -38,10 +39,11 @@ func applyToFake(t *testing.T, config acctest.Values) (*acctest.Terraform, *acct
 
 // setOutside makes these the only configs of the topic orders, with a resource of another state.
 func setOutside(tf *acctest.Terraform, config acctest.Values) {
-	tf.Apply(tf.Resource("kafka_topic_config"), acctest.Values{"topic": "orders", "config": config})
+	tf.Accepting("overwrite:orders").Apply(tf.Resource("kafka_topic_config"), acctest.Values{"topic": "orders", "config": config})
 }
 
 // expectFormerConfigs fails the test unless the only message lists these names. Without names, there must be none.
+// It must be a stop if the purge is among them, and otherwise a note.
 func expectFormerConfigs(t *testing.T, diags acctest.Diagnostics, names string) {
 	t.Helper()
 	if names == "" {
@@ -49,10 +51,19 @@ func expectFormerConfigs(t *testing.T, diags acctest.Diagnostics, names string) 
 		return
 	}
 
-	got := diags.OneWarning(t)
+	if len(diags) != 1 {
+		t.Fatalf("Not one message:\n%s", diags)
+	}
+	got := diags[0]
+	if strings.Contains(names, "retention.ms") {
+		diags.Stop(t, "data_loss:orders")
+	} else if !got.Warning || got.Contains("Risk:") {
+		t.Errorf("It is no note: %s", got)
+	}
+
 	got.Expect(t, "that it declared before: "+names+".", "unmanaged_keys for only this instance", "config = {} for only this instance")
-	if got.Summary != `Configs of topic "orders" `+noLongerDeclared || got.Contains(purgeValue) || got.Contains("Risk:") {
-		t.Errorf("The warning is %s", got)
+	if got.Summary != `Configs of topic "orders" `+noLongerDeclared || got.Contains(purgeValue) {
+		t.Errorf("The message is %s", got)
 	}
 }
 
@@ -61,16 +72,43 @@ func TestEveryPlanNamesTheConfigsThatAreNoLongerDeclared(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			tf, r := applyToFake(t, first)
 			tf.Apply(r, purged)
-			tf.Provider = tf.Provider.With("fail_on_risks", []string{"data_loss", "outage", "lockout", "key_order"})
+			expectFormerConfigs(t, tf.Plan(r, reverted).Diagnostics, "compression.type, retention.ms")
 
-			plan := tf.Plan(r, reverted)
+			accepting := tf.Accepting("data_loss:orders")
+			plan := accepting.Plan(r, reverted)
 			plan.Expect(t, acctest.NoOp, "config", purged["config"])
-			expectFormerConfigs(t, plan.Diagnostics, "compression.type, retention.ms")
+			plan.Diagnostics.OneWarning(t).Expect(t, noLongerDeclared, "Accepted by accept_risks:")
 
 			updated := reverted.With("deletion_protection", false)
-			tf.Apply(r, updated)
+			accepting.Apply(r, updated)
 			expectFormerConfigs(t, tf.Plan(r, updated).Diagnostics, "compression.type, retention.ms")
 			expectFormerConfigs(t, tf.Walk().Plan(r, updated).Diagnostics, "compression.type, retention.ms") // -refresh=false
+		})
+	}
+}
+
+func TestOnlyAPurgeThatIsNoLongerDeclaredStopsThePlan(t *testing.T) {
+	for name, tt := range map[string]struct {
+		config acctest.Values
+		stops  bool
+	}{
+		"an hour":             {acctest.Values{"retention.ms": "3600000"}, true},
+		"1 MiB":               {acctest.Values{"retention.bytes": "1048576"}, true},
+		"both policies":       {acctest.Values{"retention.ms": purgeValue, "cleanup.policy": "compact,delete"}, true},
+		"more than an hour":   {acctest.Values{"retention.ms": "3600001"}, false},
+		"more than 1 MiB":     {acctest.Values{"retention.bytes": "1048577"}, false},
+		"no limit":            {acctest.Values{"retention.ms": "-1", "retention.bytes": "-1"}, false},
+		"only compacted":      {acctest.Values{"retention.ms": purgeValue, "cleanup.policy": "compact"}, false},
+		"not about retention": {acctest.Values{"flush.ms": "1000"}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tf, r := applyToFake(t, reverted.With("config", tt.config))
+
+			if said := tf.Plan(r, reverted).Diagnostics; tt.stops {
+				said.Stop(t, "data_loss:orders").Expect(t, noLongerDeclared, "goes on to delete records")
+			} else {
+				said.OneWarning(t).Expect(t, noLongerDeclared)
+			}
 		})
 	}
 }
@@ -126,7 +164,7 @@ func TestWhichUnmanagedKeysEndTheWarningAboutFormerConfigs(t *testing.T) {
 func TestAppliedStarKeepsTheWarningAboutFormerConfigs(t *testing.T) {
 	tf, r := applyToFake(t, purged)
 	block := reverted.With("unmanaged_keys", []string{"*"})
-	tf.Apply(r, block)
+	tf.Accepting("data_loss:orders").Apply(r, block)
 
 	expectFormerConfigs(t, tf.Plan(r, block).Diagnostics, "compression.type, retention.ms")
 }
@@ -154,17 +192,17 @@ func TestConfigsThatWereNeverDeclaredAreNotNamed(t *testing.T) {
 func TestApplyDoesNotRepeatTheWarningAboutFormerConfigs(t *testing.T) {
 	tf, r := applyToFake(t, purged)
 
-	plan := tf.Plan(r, reverted.With("deletion_protection", false))
-	expectFormerConfigs(t, plan.Diagnostics, "compression.type, retention.ms")
+	plan := tf.Accepting("data_loss:orders").Plan(r, reverted.With("deletion_protection", false))
+	plan.Diagnostics.OneWarning(t).Expect(t, noLongerDeclared)
 	tf.ApplyPlan(plan).None(t)
 }
 
-// Each remedy of the warning changes one instance of a for_each, and leaves the configs of the others.
+// Each remedy of the error changes one instance of a for_each, and leaves the configs of the others.
 func TestAccTopic_revertedPurge(t *testing.T) {
 	h, w, prefix := acctest.NewHarness(t, testbed.Shared(t)), cli.New(t), testbed.UniqueName(t)
 	const purge = `{ config = { "retention.ms" = "` + purgeValue + `" } }`
 	isPurged := map[string]string{"retention.ms": purgeValue}
-	warningOf := func(key string) string { return fmt.Sprintf("Configs of topic %q %s", prefix+key, noLongerDeclared) }
+	errorOf := func(key string) string { return fmt.Sprintf("Configs of topic %q %s", prefix+key, noLongerDeclared) }
 	declare := func(kept, reset string) {
 		w.Write("main.tf", cli.ProviderBlock(h.Cluster.BootstrapServers())+fmt.Sprintf(`
 resource "kafka_topic" "all" {
@@ -187,7 +225,7 @@ resource "kafka_topic" "all" {
 	w.Run("apply", "-auto-approve").Succeeds().SaysNot(noLongerDeclared)
 
 	declare("{}", "{}")
-	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges).Says(warningOf("kept"), warningOf("reset")).SaysNot(warningOf("other"))
+	w.Run("apply", "-auto-approve").Exits(cli.Failed).Says(errorOf("kept"), errorOf("reset")).SaysNot(errorOf("other"))
 	h.ExpectConfigs(acctest.Topic(prefix+"reset"), isPurged)
 
 	const keep = `{ unmanaged_keys = ["retention.ms"] }`

@@ -60,7 +60,6 @@ func TestIndexBelowThatOfStoredRecords(t *testing.T) {
 	b := newBench(t)
 	config := values{"name": b.topic, "partitions": 1, "replication_factor": 1, "config": values{}}
 	r := b.Create(kafkaTopic, config)
-	b.Provider["fail_on_risks"] = []string{"outage"}
 	withIndex := func(size string) acctest.Diagnostics {
 		return b.Plan(r, config.With("config", values{"segment.index.bytes": size})).Diagnostics
 	}
@@ -83,7 +82,7 @@ func TestOutageOfProducers(t *testing.T) {
 	}
 	b.WaitFor("a record to be accepted", produce)
 
-	said := b.Apply(r, config.With("config", values{"max.message.bytes": "10"}))
+	said := b.Accepting("outage:"+b.topic).Apply(r, config.With("config", values{"max.message.bytes": "10"}))
 	if detail := said.Warning(t, "Configs of topic").Detail; !strings.HasSuffix(detail, "\nRisk: outage:"+b.topic) {
 		t.Errorf("The last line is not the risk: %s", detail)
 	}

@@ -22,3 +22,18 @@ func TestProtectionSaysHowToKeepAndHowToDelete(t *testing.T) {
 		"To keep the topic and forget the resource, run terraform state rm ADDRESS. "+
 			"For a whole resource block, you can instead use a removed block with destroy = false. To delete the topic, first apply")
 }
+
+func TestTopicWithRecordsNeedsBothLocksOpened(t *testing.T) {
+	const protected, id = "is protected from deletion", "unread_data_loss:orders"
+	tf, orders := withOrders(t, values{})
+
+	both := tf.Plan(orders, nil).Diagnostics.Errors()
+	if both.Expect(t, protected, "Risk: "+id); len(both) != 2 {
+		t.Errorf("Not one error for each lock:\n%s", both)
+	}
+	tf.Accepting(id).Plan(orders, nil).Diagnostics.One(t).Expect(t, protected)
+
+	tf.Apply(orders, values{"name": "orders", "deletion_protection": false})
+	tf.Plan(orders, nil).Diagnostics.Stop(t, id)
+	tf.Accepting(id).Destroy(orders)
+}

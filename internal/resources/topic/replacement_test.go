@@ -93,16 +93,10 @@ func TestProtectionDoesNotHideRisks(t *testing.T) {
 	u.Apply(u.resource, config)
 	stopsProducers := config.With("config", values{"max.message.bytes": "1"})
 
-	for _, failOn := range [][]string{{}, {"data_loss", "outage"}} {
-		u.Provider["fail_on_risks"] = failOn
-		for _, p := range []*acctest.Plan{
-			u.Plan(u.resource, nil), u.Plan(u.resource, config.With("name", u.name+"-2")), u.Walk().Replace(u.resource, config),
-		} {
-			p.Diagnostics.Expect(t, "is protected from deletion")
-			if len(failOn) > 0 || p.Action != acctest.Replace {
-				p.Diagnostics.Expect(t, "Risk: data_loss:"+u.name)
-			}
-		}
+	for _, p := range []*acctest.Plan{
+		u.Plan(u.resource, nil), u.Plan(u.resource, config.With("name", u.name+"-2")), u.Walk().Replace(u.resource, config),
+	} {
+		p.Diagnostics.Errors().Expect(t, "is protected from deletion", "Risk: data_loss:"+u.name)
 	}
 	u.Plan(u.resource, stopsProducers.With("name", u.name+"-2")).Diagnostics.Expect(t, "is protected", "Risk: outage:"+u.name+"-2")
 }

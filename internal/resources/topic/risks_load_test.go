@@ -74,7 +74,9 @@ func TestRisksOfManyTopicsShareRequests(t *testing.T) {
 	}
 
 	raised := plan(values{"retention.ms": "2592000000"}, func(_ string, said acctest.Diagnostics) { said.None(t) })
-	lowered := plan(oneDay, func(topic string, said acctest.Diagnostics) { said.OneWarning(t).Expect(t, topic+"-readers") })
+	lowered := plan(oneDay, func(topic string, said acctest.Diagnostics) {
+		said.Stop(t, "unread_data_loss:"+topic).Expect(t, topic+"-readers")
+	})
 	t.Logf("%d requests to raise the retention, %d to lower it", raised, lowered)
 	if lowered > raised+100 {
 		t.Error("The facts took more than 100 requests")

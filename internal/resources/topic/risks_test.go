@@ -51,7 +51,6 @@ func (u inUse) plan(attribute string, value any) *acctest.Plan {
 func TestRisksOfChanges(t *testing.T) {
 	u := newInUse(t)
 	u.Cluster.Commit(t, u.name+"-billing", u.name, 35)
-	u.Provider["fail_on_risks"] = []string{"data_loss", "key_order"}
 
 	for name, c := range map[string]struct {
 		attribute  string
@@ -119,7 +118,7 @@ func TestRisksStopPlansAndNoApply(t *testing.T) {
 	u.Provider["fail_on_risks"], u.Provider["accept_risks"] = acctest.Unknown, acctest.Unknown
 	u.plan("config", oneDay).Diagnostics.One(t).Expect(t, "accept_risks")
 
-	u.Provider["fail_on_risks"], u.Provider["accept_risks"] = []string{"data_loss"}, []string{"data_loss:" + u.name}
+	u.Provider["fail_on_risks"], u.Provider["accept_risks"] = nil, []string{"data_loss:" + u.name}
 	saved := u.plan("config", oneDay)
 	saved.Diagnostics.OneWarning(t).Expect(t, "Risk: data_loss:"+u.name)
 
@@ -135,7 +134,6 @@ func TestRisksStopPlansAndNoApply(t *testing.T) {
 func TestRisksWhileTheConnectionIsUnknown(t *testing.T) {
 	u := newInUse(t)
 	u.Provider["bootstrap_servers"] = acctest.Unknown
-	u.Provider["fail_on_risks"] = []string{"data_loss"}
 
 	for name, config := range map[string]values{
 		"destroy":           nil,
@@ -150,8 +148,8 @@ func TestRisksWhileTheConnectionIsUnknown(t *testing.T) {
 	}
 	u.Walk().Plan(u.resource, u.config.With("config", values{"flush.ms": "1000"})).Diagnostics.None(t)
 
-	delete(u.Provider, "fail_on_risks")
-	u.Walk().Plan(u.resource, nil).Diagnostics.OneWarning(t).Expect(t, "This plan destroys the resource", u.name)
+	accepting := u.Accepting("unread_data_loss:" + u.name)
+	accepting.Walk().Plan(u.resource, nil).Diagnostics.OneWarning(t).Expect(t, "This plan destroys the resource", u.name)
 }
 
 func TestRiskOfKeyOrderComesTrue(t *testing.T) {
@@ -164,10 +162,10 @@ func TestRiskOfKeyOrderComesTrue(t *testing.T) {
 		return record.Partition
 	}
 	compacted := u.config.With("config", values{"cleanup.policy": "compact"})
-	u.Apply(u.resource, compacted)
+	u.Accepting("data_loss:"+u.name).Apply(u.resource, compacted)
 
 	before := partitionOfKey()
-	u.Apply(u.resource, compacted.With("partitions", 7)).OneWarning(t).Expect(t, "Risk: key_order:"+u.name, "compacted")
+	u.Accepting("key_order:"+u.name).Apply(u.resource, compacted.With("partitions", 7)).OneWarning(t).Expect(t, "Risk: key_order:"+u.name, "compacted")
 	u.Cluster.WaitTopic(t, u.name, 7)
 	if after := partitionOfKey(); after == before {
 		t.Errorf("The key stayed in partition %d", after)
@@ -216,7 +214,7 @@ func TestRisksNameGroupsOfEachProtocol(t *testing.T) {
 		}
 	}
 
-	u.plan("config", oneDay).Diagnostics.OneWarning(t).Expect(t,
+	u.plan("config", oneDay).Diagnostics.Stop(t, "unread_data_loss:"+u.name).Expect(t,
 		fmt.Sprintf("Group %q (0 members) has not read 25 of them.", share),
 		fmt.Sprintf("Group %q (1 member) has not read 20 of them.", classic),
 		fmt.Sprintf("Group %q (1 member) has not read 10 of them.", modern))
@@ -248,7 +246,7 @@ func TestRisksWithOldRequestVersions(t *testing.T) {
 		})
 	})()
 
-	u.plan("config", oneDay).Diagnostics.OneWarning(t).Expect(t, "up to 30 records", "(0 members) has not read 20")
+	u.plan("config", oneDay).Diagnostics.Stop(t, "unread_data_loss:"+u.name).Expect(t, "up to 30 records", "(0 members) has not read 20")
 	if version := u.Requests.RequestsOf(kmsg.OffsetFetch.Int16())[0].Body.GetVersion(); version != 5 {
 		t.Errorf("OffsetFetch has version %d", version)
 	}
@@ -262,14 +260,13 @@ func TestRiskOfDeletingAnInternalTopic(t *testing.T) {
 
 	internal := u.Resource("kafka_topic")
 	u.Walk().Import(internal, name).NoErrors(t)
-	u.Plan(internal, nil).Diagnostics.Warnings().Expect(t, "internal topic", "Risk: outage:"+name, "Risk: data_loss:"+name)
+	u.Plan(internal, nil).Diagnostics.Errors().Expect(t, "internal topic", "Risk: outage:"+name, "Risk: data_loss:"+name)
 }
 
 // A temporary code is repeated, and no other code makes a risk look safe.
 func TestRisksWithErrorCodes(t *testing.T) {
 	u := newInUse(t)
 	u.Cluster.Commit(t, u.name, u.name, 1)
-	u.Provider["fail_on_risks"] = []string{"unread_data_loss"}
 
 	for _, c := range []struct {
 		request kmsg.Key
@@ -310,18 +307,15 @@ resource "kafka_topic_config" "all" {
 }
 `, strings.Join(topics, ",")))
 
-	plan := w.Run("plan", "-no-color").Succeeds().Says(group, "up to 1,500 records", "has not read 1,200 of them")
-	if _, end, _ := strings.Cut(plan.Stdout, "Plan:"); strings.Count(end, "\n") > 40 || !strings.Contains(end, used) {
-		t.Errorf("More than 40 lines follow the plan, or they lack the topic:\n%s", end)
-	}
-
-	w.Setenv("KAFKA_FAIL_ON_RISKS", "data_loss")
 	failed := w.Run("plan", "-json").Exits(cli.Failed).Diagnostics("error")
 	if len(failed) != 1 || !strings.HasSuffix(failed[0].Detail, "\nRisk: unread_data_loss:"+used) {
 		t.Errorf("The plan fails with %v", failed)
 	}
 
-	w.Setenv("KAFKA_ACCEPT_RISKS", "unread_data_loss:"+used)
-	w.Run("plan", "-out=plan").Succeeds()
+	w.AcceptRisks("unread_data_loss:" + used)
+	plan := w.Run("plan", "-no-color", "-out=plan").Succeeds().Says(group, "up to 1,500 records", "has not read 1,200 of them")
+	if _, end, _ := strings.Cut(plan.Stdout, "Plan:"); strings.Count(end, "\n") > 40 || !strings.Contains(end, used) {
+		t.Errorf("More than 40 lines follow the plan, or they lack the topic:\n%s", end)
+	}
 	w.Run("apply", "plan").Succeeds().Says("50 added")
 }

@@ -12,7 +12,6 @@ import (
 func TestProtectedTaintedTopicNamesItsRisks(t *testing.T) {
 	const risk = "Risk: unread_data_loss:orders"
 	tf := acctest.New(t, values{"bootstrap_servers": loadedCluster(t, []string{"orders"}).ListenAddrs(), "plan_validation": "off"})
-	tf.Provider["fail_on_risks"] = []string{"outage"}
 	config := values{"name": "orders"}
 	stored := tf.Resource(kafkaTopic)
 	tf.Walk().Import(stored, "orders").NoErrors(t)
@@ -39,7 +38,6 @@ func TestProtectedTaintedTopicNamesItsRisks(t *testing.T) {
 // A second resource for a topic of the state looks like a tainted one until Terraform has planned the first.
 func TestLossOfATopicThatIsDeclaredTwiceNamesThatCause(t *testing.T) {
 	tf := acctest.New(t, values{"bootstrap_servers": loadedCluster(t, []string{"orders"}).ListenAddrs(), "plan_validation": "off"})
-	tf.Provider["fail_on_risks"] = []string{"data_loss"}
 	config := values{"name": "orders"}
 	stored := tf.Resource(kafkaTopic)
 	tf.Walk().Import(stored, "orders").NoErrors(t)

@@ -404,10 +404,10 @@ func TestProducersThatCouldNotWriteAreAWarning(t *testing.T) {
 // kafka_topic can be used with the other two resources if each manages something else.
 func TestOneOwnerForReplicasAndForConfigs(t *testing.T) {
 	b := newBench(t)
-	config := values{"name": b.topic, "partitions": 2, "config": map[string]string{"retention.ms": "3600000"}}
+	config := values{"name": b.topic, "partitions": 2, "config": oneDay}
 	r := b.Create(kafkaTopic, config)
 	for typeName, other := range map[string]values{
-		"kafka_topic_config":     {"topic": b.topic, "config": map[string]string{"retention.ms": "3600000"}},
+		"kafka_topic_config":     {"topic": b.topic, "config": oneDay},
 		"kafka_topic_assignment": {"topic": b.topic, "partitions": 2},
 		"kafka_topic":            {"name": b.topic},
 	} {
@@ -567,7 +567,11 @@ func TestMinInSyncIsComparedWithThePlannedReplicas(t *testing.T) {
 			r := b.Create(kafkaTopic, config)
 			more := with(config, values{"replication_factor": 3, "config": map[string]string{"min.insync.replicas": "2"}})
 			said := b.Plan(r, more).Diagnostics
-			said.NoErrors(t)
+			if waits {
+				said.NoErrors(t)
+			} else {
+				said.Stop(t, "outage:"+b.topic).Expect(t, "will fail during the copy")
+			}
 			if warned := strings.Contains(said.String(), "is above its replica count"); warned == waits {
 				t.Errorf("Warning about min.insync.replicas: %v\n%s", warned, said)
 			}
@@ -576,19 +580,20 @@ func TestMinInSyncIsComparedWithThePlannedReplicas(t *testing.T) {
 }
 
 // During a copy, min.insync.replicas is the present one, or a lower one that apply writes first.
-func TestCopyThatStopsProducersIsAWarning(t *testing.T) {
+func TestCopyThatStopsProducersIsARisk(t *testing.T) {
 	two := map[string]string{minInSync: "2"}
 	for name, c := range map[string]struct {
 		before, after map[string]string
-		warns         bool
+		stops         bool
 	}{"unchanged": {two, two, true}, "lowered": {two, map[string]string{minInSync: "1"}, false}, "raised": {nil, two, false}} {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(t)
 			config := values{"name": b.topic, "partitions": 1, "replication_factor": 1, "config": c.before}
 			said := b.Plan(b.Create(kafkaTopic, config), with(config, values{"replication_factor": 2, "config": c.after})).Diagnostics
-			said.NoErrors(t)
-			if warned := strings.Contains(said.String(), "Producers to topic"); warned != c.warns {
-				t.Errorf("Warning: %v\n%s", warned, said)
+			if c.stops {
+				said.Stop(t, "outage:"+b.topic).Expect(t, "Producers to topic")
+			} else if len(said.Errors()) > 0 || strings.Contains(said.String(), "Producers to topic") {
+				t.Errorf("Producers go on, but the plan says:\n%s", said)
 			}
 		})
 	}

@@ -21,7 +21,6 @@ func TestShortRetentionAheadOfAStoppedGroup(t *testing.T) {
 	topic := h.Cluster.UniqueTopic(t, 1, 1)
 	h.Cluster.ProduceAged(t, topic, 0, 100, 0)
 	h.Cluster.Commit(t, topic, topic, 10)
-	h.Provider["fail_on_risks"] = []string{"data_loss"}
 
 	plan := func(retention time.Duration) acctest.Diagnostics {
 		config := values{"retention.ms": fmt.Sprint(retention.Milliseconds())}
@@ -47,7 +46,7 @@ func TestRunningGroupsAndUnreadRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	destroy := func() acctest.Diagnostic { return u.Plan(u.resource, nil).Diagnostics.OneWarning(t) }
+	destroy := func() acctest.Diagnostic { return u.Plan(u.resource, nil).Diagnostics.One(t) }
 
 	destroy().Expect(t, "(1 member) reads the topic and has committed no offset", "Risk: unread_data_loss:")
 
@@ -61,17 +60,17 @@ func TestRunningGroupsAndUnreadRecords(t *testing.T) {
 
 func TestGroupsThatEachReadOnePartition(t *testing.T) {
 	u := newInUse(t)
-	u.Apply(u.resource, u.config.With("partitions", 2))
+	u.Accepting("key_order:"+u.name).Apply(u.resource, u.config.With("partitions", 2))
 	u.Cluster.WaitTopic(t, u.name, 2)
 	u.Cluster.ProduceAged(t, u.name, 1, 5, 0)
 	u.Cluster.Commit(t, u.name, u.name, 40)
 
-	u.Plan(u.resource, nil).Diagnostics.OneWarning(t).Expect(t, "no offset for partitions [1]", "Risk: data_loss:")
+	u.Plan(u.resource, nil).Diagnostics.One(t).Expect(t, "no offset for partitions [1]", "Risk: data_loss:")
 }
 
 func TestTransactionMarkerIsNoUnreadRecord(t *testing.T) {
 	u := newInUse(t)
-	destroy := func() acctest.Diagnostic { return u.Plan(u.resource, nil).Diagnostics.OneWarning(t) }
+	destroy := func() acctest.Diagnostic { return u.Plan(u.resource, nil).Diagnostics.One(t) }
 	u.Cluster.Commit(t, u.name, u.name, 39)
 	destroy().Expect(t, "has not read 1 of them", "will be deleted", "Risk: unread_data_loss:")
 
@@ -124,7 +123,7 @@ func imitateTiering(q testbed.Request) testbed.Verdict {
 // The topic has less than 1000 bytes on its broker, which is a quarter of its size with tiered storage.
 func TestSizesIncludeTieredStorage(t *testing.T) {
 	u := newInUse(t)
-	destroy := func() acctest.Diagnostic { return u.Walk().Plan(u.resource, nil).Diagnostics.OneWarning(t) }
+	destroy := func() acctest.Diagnostic { return u.Walk().Plan(u.resource, nil).Diagnostics.One(t) }
 	limit := func(bytes string) acctest.Diagnostics {
 		return u.Walk().Plan(u.resource, u.config.With("config", values{"retention.bytes": bytes})).Diagnostics
 	}
@@ -133,6 +132,6 @@ func TestSizesIncludeTieredStorage(t *testing.T) {
 
 	defer u.Requests.Intercept(imitateTiering)()
 	destroy().Expect(t, "up to 40 records (about", " KiB)")
-	limit("1000").OneWarning(t).Expect(t, "The limit includes tiered storage", "Risk: data_loss:")
+	limit("1000").Stop(t, "data_loss:"+u.name).Expect(t, "The limit includes tiered storage")
 	limit("100000").None(t)
 }

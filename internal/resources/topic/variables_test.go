@@ -57,12 +57,11 @@ func TestRiskOffersTheVariableOnlyIfItCanWork(t *testing.T) {
 	for name, form := range formsOf("accept_risks", "*:orders@2020-01-31") {
 		t.Run(name, func(t *testing.T) {
 			tf, _ := withOrders(t, form.attributes.With("deletable_topics", []string{}))
-			unguarded := tf.Plan(tf.Resource("kafka_topic_config"), shorter)
-			tf.Provider["fail_on_risks"] = []string{"data_loss"}
+			accepted := tf.Accepting("unread_data_loss:orders").Plan(tf.Resource("kafka_topic_config"), shorter)
 
 			plan := tf.Plan(tf.Resource("kafka_topic_config"), shorter)
-			expectOffer(t, plan.Diagnostics, "KAFKA_ACCEPT_RISKS", offers[form.hidesVariable]+" Then plan again.\n\nRisk: ")
-			expectOffer(t, tf.ApplyPlan(unguarded), "KAFKA_ACCEPT_RISKS", offers[form.hidesVariable]+"\n\nRisk: ")
+			expectOffer(t, plan.Diagnostics, "KAFKA_ACCEPT_RISKS", offers[form.hidesVariable]+" The apply needs the entry too.")
+			expectOffer(t, tf.ApplyPlan(accepted), "KAFKA_ACCEPT_RISKS", offers[form.hidesVariable])
 
 			t.Setenv("KAFKA_ACCEPT_RISKS", "unread_data_loss:orders")
 			if said := tf.Plan(tf.Resource("kafka_topic_config"), shorter).Diagnostics; len(said.Errors()) > 0 != form.hidesVariable {
@@ -81,7 +80,7 @@ func TestProtectionOffersTheVariableOnlyIfItCanWork(t *testing.T) {
 
 	for name, form := range formsOf("deletable_topics", "test-*") {
 		t.Run(name, func(t *testing.T) {
-			tf, orders := withOrders(t, form.attributes.With("accept_risks", []string{}))
+			tf, orders := withOrders(t, form.attributes.With("accept_risks", []string{"unread_data_loss:orders"}))
 			expectOffer(t, tf.Plan(orders, nil).Diagnostics, "KAFKA_DELETABLE_TOPICS", offers[form.hidesVariable])
 
 			allowed := tf.For(t)
@@ -100,8 +99,8 @@ func TestProtectionOffersTheVariableOnlyIfItCanWork(t *testing.T) {
 func TestAllowedDeletionNamesTheVariableOnlyIfItCounts(t *testing.T) {
 	t.Setenv("KAFKA_DELETABLE_TOPICS", "orders")
 	tf, orders := withOrders(t, values{})
-	tf.Plan(orders, nil).Diagnostics.OneWarning(t).Expect(t, "but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion.")
+	tf.Plan(orders, nil).Diagnostics.One(t).Expect(t, "but deletable_topics (KAFKA_DELETABLE_TOPICS) allows its deletion.")
 
 	tf.Provider["deletable_topics"] = []string{"orders"}
-	tf.Plan(orders, nil).Diagnostics.OneWarning(t).Expect(t, "but deletable_topics allows its deletion.")
+	tf.Plan(orders, nil).Diagnostics.One(t).Expect(t, "but deletable_topics allows its deletion.")
 }
