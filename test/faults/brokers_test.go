@@ -69,6 +69,7 @@ func TestBrokerFaults(t *testing.T) {
 		t.Run(fault.name, func(t *testing.T) {
 			seed := uint64(number(t, "FAULTS_SEED", 1) + i)
 			h := throttledHarness(t, c)
+			h.Provider["accept_risks"] = []string{takeovers}
 			w := newWorld(seed, fmt.Sprintf("brokers-%d-%d", seed, time.Now().UnixNano()), true)
 			base := w.others(t, h)
 			terraform := newInProcess(t, h)

@@ -140,6 +140,7 @@ func TestAccRandomRuns(t *testing.T) {
 			h := acctest.NewHarness(t, c)
 			w := newWorld(uint64(seed), fmt.Sprintf("faults-%d-%d", seed, time.Now().UnixNano()), false)
 			terraform := &commandLine{t: t, w: cli.New(t), recorder: testbed.Record(t, c)}
+			terraform.w.AcceptRisks(takeovers)
 			base := w.others(t, h)
 			var config []declaration
 			for round := range rounds {

@@ -96,6 +96,7 @@ func crashOperations(t *testing.T, c *testbed.Cluster) {
 		t.Run(strings.ReplaceAll(op.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
 			h := throttledHarness(t, c)
+			h.Provider["accept_risks"] = []string{"overwrite:credential/*"} // the state lacks the password of a killed apply
 			w := newWorld(1, fmt.Sprintf("crash-%d-%d", i, time.Now().UnixNano()), true)
 			if strings.Contains(op.name, brokerConfig) {
 				brokers.Lock()

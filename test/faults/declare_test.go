@@ -95,6 +95,10 @@ func (w *world) kinds() []kind {
 	return all
 }
 
+// takeovers is the accept_risks of random configurations. Their resources take over objects with other configs, and
+// with passwords that a failed apply has left out of the state.
+const takeovers = "overwrite:*"
+
 // configuration returns a random configuration. From one to the next, resources take over the objects
 // of each other, as with count.
 func (w *world) configuration() []declaration {

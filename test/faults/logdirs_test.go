@@ -69,6 +69,7 @@ type diskRun struct {
 func newDiskRun(t *testing.T, c *testbed.Cluster, seed uint64) *diskRun {
 	h := acctest.NewHarness(t, c)
 	h.Provider["reassignment"] = values{"throttle_bytes_per_second": 5_000_000, "stall_timeout": "15s"}
+	h.Provider["accept_risks"] = []string{"outage:*"} // a random topic may have or declare only one replica
 	r := &diskRun{t: t, h: h, terraform: newInProcess(t, h), random: rand.New(rand.NewPCG(seed, 0))}
 
 	// The first topic always asks to keep the failed replica and to delete a healthy one.

@@ -57,6 +57,7 @@ func TestRandomRuns(t *testing.T) {
 
 func randomRun(t *testing.T, c *testbed.Cluster, seed uint64, total *tally) {
 	h := throttledHarness(t, c)
+	h.Provider["accept_risks"] = []string{takeovers}
 	withBrokers := brokers.TryLock()
 	if withBrokers {
 		defer brokers.Unlock()

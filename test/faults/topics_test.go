@@ -44,9 +44,10 @@ func partitionsOf(topic string) string  { return "partitions of topic " + topic 
 func factorOf(topic string) string      { return "replication factor of topic " + topic }
 func replicasOf(topic string) string    { return "replicas of topic " + topic }
 
+// topicConfigs has no retention of a purge, which would stop each plan of a topic that has dropped its config.
 func (w *world) topicConfigs() map[string]string {
 	return w.some(map[string]string{
-		"retention.ms": w.one("3600000", "7200000"), "cleanup.policy": w.one("delete", "compact"), "max.message.bytes": w.one("100000", "200000"), "segment.bytes": w.one("1048576", "2097152"),
+		"retention.ms": w.one("7200000", "10800000"), "cleanup.policy": w.one("delete", "compact"), "max.message.bytes": w.one("100000", "200000"), "segment.bytes": w.one("1048576", "2097152"),
 	})
 }
 

@@ -36,6 +36,7 @@ func TestTwoAppliesOfTheSameConfiguration(t *testing.T) {
 func twoApplies(t *testing.T, seed uint64, total *tally) {
 	c := own.Cluster(t)
 	h := acctest.NewHarness(t, c)
+	h.Provider["accept_risks"] = []string{takeovers}
 	w := newWorld(seed, fmt.Sprintf("two-%d-%d", seed, time.Now().UnixNano()), false)
 	w.keepsPartitions = true
 	base := w.others(t, h)
