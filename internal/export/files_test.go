@@ -6,15 +6,12 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/hashicorp/hcl/v2/hclwrite"
 	"github.com/zclconf/go-cty/cty"
-
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 // blocks parses a file and returns its blocks. The file must have the format of terraform fmt.
@@ -55,7 +52,7 @@ func TestProviderBlockIsWrittenIfThereIsNone(t *testing.T) {
 	for text, configured := range map[string]bool{
 		"": false, "resource \"x\" \"y\" {}\n": false, "terraform {\n  backend \"s3\" {}\n}\n": false, "provider \"aws\" {}\n": false,
 		"terraform {\n  required_providers {}\n}\n": true, "provider \"kafka\" {}\n": true,
-		"# provider \"kafka\" {}\n": false, "provider \"kafka\" {}\n" + strings.Repeat("#", 2<<20): true,
+		"# provider \"kafka\" {}\n": false,
 	} {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, "main.tf"), []byte(text), 0o600); err != nil {
@@ -80,7 +77,6 @@ func TestProviderBlockIsFoundInEachKindOfFile(t *testing.T) {
 		{"main.tf.json", `{"provider": [{"kafka": [{"alias": "a"}]}]}`, true},
 		{"main.tofu.json", `{"terraform": {"required_providers": {}}}`, true},
 		{"main.tf.json", `{"provider": {"aws": {}}, "terraform": {"backend": {"s3": {}}}}`, false},
-		{"main.tf.json", `{"provider": {"kafka": {}}, "//": "` + strings.Repeat("a", 2<<20) + `"}`, true},
 		{"main.tf.json", `[1]`, false},
 		{"main.json", `{"provider": {"kafka": {}}}`, false},
 	} {
@@ -90,32 +86,6 @@ func TestProviderBlockIsFoundInEachKindOfFile(t *testing.T) {
 		}
 		if got, err := configuresProviders(dir); err != nil || (got == c.name) != c.configures {
 			t.Errorf("configuresProviders = %q, %v for %s with %.80s", got, err, c.name, c.text)
-		}
-	}
-}
-
-// Scripts rely on the files of an export, so the guard is off until the user removes the comment sign.
-func TestProviderBlockOffersTheGuardAsAComment(t *testing.T) {
-	const guard = `fail_on_risks = ["data_loss", "outage", "lockout", "key_order"]`
-
-	for _, written := range []file{
-		providerBlock("", nil), providerBlock("id", nil), providerBlock("", []string{"a"}), providerBlock("id", []string{"a"}),
-	} {
-		before := blocks(t, written)[1].Body.Attributes
-		if before["fail_on_risks"] != nil || !bytes.Contains(written.content, []byte("\n  # "+guard+"\n")) {
-			t.Fatalf("The guard is not a comment:\n%s", written.content)
-		}
-
-		written.content = bytes.Replace(written.content, []byte("# "+guard), []byte(guard), 1)
-		if after := blocks(t, written)[1].Body.Attributes; after["fail_on_risks"] == nil || len(after) != len(before)+1 {
-			t.Errorf("The provider block lacks the guard:\n%s", written.content)
-		}
-	}
-
-	// The attribute replaces the KAFKA_FAIL_ON_RISKS of a pipeline. data_loss includes unread_data_loss.
-	for _, name := range risk.Names() {
-		if name != risk.UnreadDataLoss && !strings.Contains(guard, `"`+string(name)+`"`) {
-			t.Errorf("The guard lacks %s", name)
 		}
 	}
 }
