@@ -16,6 +16,7 @@ import (
 
 	"github.com/hashicorp/hcl/v2/hclwrite"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -49,6 +50,7 @@ func TestAccBlocks_apply(t *testing.T) {
 		t.Run(group, func(t *testing.T) {
 			all := groups[group]
 			w := cli.New(t)
+			acctest.NewHarness(t, own.Cluster(t)).ResetBrokerConfigs()
 			w.FailOnRisks()
 			w.Write("provider.tf", cli.ProviderBlock(own.Cluster(t).BootstrapServers()))
 			var imports []importBlock
@@ -124,6 +126,9 @@ func checkImports(t *testing.T, w *cli.Workspace, all []block, imports []importB
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	// The page about credentials says that the first password after an import needs its entry.
+	w.AcceptRisks("overwrite:credential/resources-user_scram_credential-1.billing")
 	for _, kind := range []string{"id", "identity"} {
 		var blocks, addresses []string
 		for _, i := range imports {

@@ -3,6 +3,8 @@
 package docs_test
 
 import (
+	"io/fs"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -36,5 +38,23 @@ func TestExamplesKeepTheDefaultStops(t *testing.T) {
 				t.Errorf("%s sets fail_on_risks, or accepts *:*", b)
 			}
 		}
+	}
+}
+
+// No configuration or script in examples has a setting about risks. The pipelines have theirs in YAML.
+func TestExampleFilesKeepTheDefaultStops(t *testing.T) {
+	setting := regexp.MustCompile(`(?i)(fail_on|accept)_risks *=`)
+
+	err := fs.WalkDir(os.DirFS(root), "examples", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		if text := pageText(t, path); setting.MatchString(text) || strings.Contains(text, "*:*") {
+			t.Errorf("%s sets fail_on_risks, or accepts a risk", path)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
