@@ -3,6 +3,7 @@
 package brokerconfig_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -36,6 +37,9 @@ func declare(entity acctest.Entity, config any) values {
 	return ofBroker(int(entity.Name[0]-'0'), config)
 }
 
+// objectOf returns the name of an entity in accept_risks.
+func objectOf(entity acctest.Entity) string { return "broker/" + cmp.Or(entity.Name, "default") }
+
 // harness is an acctest.Harness with steps for broker configs.
 type harness struct {
 	*acctest.Harness
@@ -52,6 +56,13 @@ func newHarnessOn(t testing.TB, cluster *testbed.Cluster) harness {
 	t.Helper()
 	h := harness{acctest.NewHarness(t, cluster), t}
 	h.ResetBrokerConfigs()
+	return h
+}
+
+// withoutTopics hides all topics from the provider. An unknown map may have any config, and other tests leave records
+// in internal topics.
+func (h harness) withoutTopics() harness {
+	h.Requests.Imitate(testbed.OnlyTopics(testbed.UniqueName(h.t)))
 	return h
 }
 

@@ -19,15 +19,13 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/configs"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
-const (
-	probePrefix = "terraform.provider.kafka.probe."
-	// probeTime is how long a stored probe may take to show at every broker: half a second on Kafka
-	// 3.9 and 4.0.
-	probeTime = 750 * time.Millisecond
-)
+// probeTime is how long a stored probe may take to show at every broker: half a second on Kafka
+// 3.9 and 4.0.
+const probeTime = 750 * time.Millisecond
 
 // canValidate finds out whether the cluster honours validate_only for brokers. Some platforms
 // ignore it and would write the planned change. An unknown key, which Apache Kafka accepts, is sent
@@ -90,7 +88,7 @@ func (e *storedConfigsError) warning(entity kafkaapi.Entity, declared configset.
 
 // probe returns the reason why brokers cannot validate a plan, empty if they can.
 func (r rules) probe(ctx context.Context, entity kafkaapi.Entity, keep map[string]string) (reason string, err error) {
-	key := probePrefix + strings.ToLower(rand.Text())
+	key := configs.ProbePrefix + strings.ToLower(rand.Text())
 	probe := kafkaapi.Alteration{Entity: entity, Set: map[string]string{key: "probe"}, Keep: keep}
 	at, err := r.sendProbe(ctx, probe)
 	var rejected *kafkaapi.Error

@@ -139,9 +139,21 @@ func TestPlatformThatIgnoresValidateOnlyStoresOnlyTheProbe(t *testing.T) {
 	}
 }
 
+// The plan that Terraform repeats in an apply sends a probe too, so the check before the write can see it.
+func TestStoredProbeStopsNoChange(t *testing.T) {
+	h := newHarness(t)
+	h.Provider["plan_validation"] = "off"
+	r, config := h.Resource(typeName), configs{"log.segment.delete.delay.ms": "86400000"}
+	for range 2 { // a create and an update
+		h.ChangeConfigs(acctest.Broker(1), acctest.Change{"terraform.provider.kafka.probe.abc": "probe"})
+		h.Apply(r, ofBroker(1, config))
+		h.ExpectConfigs(acctest.Broker(1), config)
+	}
+}
+
 // Values that are unknown at plan are checked by the write. An unknown key is an error before it.
 func TestApplySendsNoValidations(t *testing.T) {
-	h := newHarness(t)
+	h := newHarness(t).withoutTopics()
 	config := func(key string, value any) values { return ofBroker(2, values{key: value}) }
 	first := h.Plan(h.Resource(typeName), ofBroker(1, configs{"log.segment.delete.delay.ms": "86400000"}))
 	refused, late := "log.cleaner.threads", h.Resource(typeName)

@@ -139,7 +139,7 @@ func TestRejectionHidesThePresentValueOfASensitiveConfig(t *testing.T) {
 }
 
 func TestWhichRejectionsOfTheProbeAreAboutStoredConfigs(t *testing.T) {
-	const key = probePrefix + "x"
+	const key = configs.ProbePrefix + "x"
 	ofPlatform := &kafkaapi.Error{CodeName: "POLICY_VIOLATION", Message: "Only log.retention.ms can be set"}
 
 	for rejected, want := range map[*kafkaapi.Error]bool{

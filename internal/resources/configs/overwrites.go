@@ -5,6 +5,7 @@ package configs
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
@@ -13,6 +14,12 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
+
+// ProbePrefix begins the made-up config with which a plan tests validate_only. A cluster that ignores that flag stores
+// it, and brokers show it for a moment after its deletion.
+const ProbePrefix = "terraform.provider.kafka.probe."
+
+func isProbe(key string) bool { return strings.HasPrefix(key, ProbePrefix) }
 
 func configured(entity kafkaapi.Entity) risk.Configured {
 	return risk.Configured{Object: riskcheck.Object(entity), Title: entity.String()}
@@ -46,6 +53,9 @@ func (o *operation) overwritesOfCreate(change configset.Change, undeclared []con
 	if o.Entity.Type == kafkaapi.EntityTopic && o.Run.Plan().Topics.Creates(o.Entity.Name) {
 		reset = reset.WithoutRisk() // they belong to a topic that the plan replaces
 	}
+	if !slices.ContainsFunc(undeclared, func(entry configset.Entry) bool { return !isProbe(entry.Name) }) {
+		reset = reset.WithoutRisk()
+	}
 	return append(findings, reset)
 }
 
@@ -71,7 +81,7 @@ func (o *operation) overwritesOfUpdate(change configset.Change) []risk.Finding {
 	if named := o.undeclaredOfUpdate(undeclared); len(named) > 0 && o.Config.namesKnown() {
 		// Kafka also hides each config of a topic that it does not know, and those are no secrets.
 		finding := o.undeclaredReset(named, nameLines(named))
-		if o.Entity.Type != kafkaapi.EntityBroker || len(o.sensitiveAmong(undeclared)) == 0 {
+		if o.Entity.Type != kafkaapi.EntityBroker || len(slices.DeleteFunc(o.sensitiveAmong(undeclared), isProbe)) == 0 {
 			finding = finding.WithoutRisk()
 		}
 		findings = append(findings, finding)
