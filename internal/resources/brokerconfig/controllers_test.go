@@ -30,10 +30,13 @@ func checkDefaultFactor(t *testing.T, h *acctest.Harness) {
 		return h.Plan(h.Resource("kafka_topic"), config.With("name", "orders")).Diagnostics
 	}
 
-	for _, config := range []values{{}, {"partitions": 2}, {"replication_factor": -1}} {
+	for _, config := range []values{{}, {"replication_factor": -1}} {
 		plan(config).OneWarning(t).Expect(t, `"orders" will have 1 replica`, "controller", "replication_factor = 2",
 			"unless a kafka_topic_assignment")
 	}
+	plan(values{"partitions": 2}).Stop(t, "outage:orders").Expect(t, `"orders" will have 1 replica`, "controller", "replication_factor = 2")
+	h.Accepting("outage:orders").Plan(h.Resource("kafka_topic"), values{"name": "orders", "partitions": 2}).Diagnostics.NoErrors(t)
+	plan(values{"partitions": 2, "replication_factor": 1}).None(t)
 	plan(values{"replication_factor": 1}).None(t)
 	plan(values{"assignment": map[string]any{"0": []any{1}}}).None(t)
 }
@@ -50,6 +53,7 @@ func checkControllerThatHangs(t *testing.T, h *acctest.Harness) {
 	}()
 
 	h.Provider["request_timeout"] = "3s"
-	got := h.Plan(h.Resource(typeName), ofBroker(1, configs{"max.connections": "5000"})).Diagnostics.One(t)
+	config := ofBroker(1, configs{"max.connections": "5000"}).With("unmanaged_keys", []string{"*"})
+	got := h.Plan(h.Resource(typeName), config).Diagnostics.One(t)
 	got.Expect(t, "IncrementalAlterConfigs", "forwards this request to the controllers", "a majority of the controllers")
 }

@@ -10,14 +10,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 const week = "7 days" // the default retention of brokers
 
 // oldTopic returns a topic on all brokers with records that Kafka's default retention deletes. A new one keeps their
-// segment.
+// segment. The provider sees no other topic.
 func (h harness) oldTopic() string {
 	topic := h.topicOn(1, 2, 3)
+	h.Requests.Imitate(testbed.OnlyTopics(topic))
 	old, recent := &kgo.Record{Topic: topic, Key: []byte("old"), Timestamp: time.Now().Add(-tenDays)}, &kgo.Record{Topic: topic, Key: []byte("new")}
 	if err := h.Cluster.Client(h.t).ProduceSync(h.t.Context(), old, recent).FirstErr(); err != nil {
 		h.t.Fatal(err)
@@ -27,7 +29,7 @@ func (h harness) oldTopic() string {
 
 // Topics inherit retention and cleanup from their brokers. A reset or a destroy can also lower
 // them.
-func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
+func TestChangeThatMayDeleteRecordsStops(t *testing.T) {
 	for name, c := range map[string]struct {
 		before, after any // after is nil for a destroy
 		lines         []string
@@ -44,20 +46,20 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 		for _, entity := range []acctest.Entity{acctest.Broker(1), acctest.ClusterDefault} {
 			t.Run(name+"/"+entity.String(), func(t *testing.T) {
 				h := newHarness(t)
-				h.Provider["plan_validation"] = "off" // saves requests: the warning does not depend on them
+				h.Provider["plan_validation"] = "off" // saves requests: the risk does not depend on them
 				r := h.Create(typeName, declare(entity, c.before))
 				topic := h.oldTopic()
 				var config values
 				if c.after != nil {
 					config = declare(entity, c.after)
 				}
-				warnings := h.Plan(r, config).Diagnostics
+				said := h.Plan(r, config).Diagnostics
 				if c.lines == nil {
-					withoutReturning(warnings).None(t)
+					withoutReturning(said).None(t)
 					return
 				}
-				got := warnings.Warning(t, "Records of topic \""+topic)
-				got.Expect(t, "Risk: data_loss:"+topic)
+				got := said.Stop(t, "data_loss:"+topic)
+				got.Expect(t, "Records of topic \""+topic)
 				got.Expect(t, c.lines...)
 				if n := strings.Count(got.Detail, " -> "); n != strings.Count(strings.Join(c.lines, ""), " -> ") {
 					t.Errorf("%d differences in %q, want those of %q", n, got.Detail, c.lines)
@@ -70,27 +72,25 @@ func TestChangeThatMayDeleteRecordsGetsAWarning(t *testing.T) {
 	}
 }
 
-func TestDataLossWarningIgnoresBrokersThatOverrideTheDefault(t *testing.T) {
+func TestDataLossIgnoresBrokersThatOverrideTheDefault(t *testing.T) {
 	h := newHarness(t)
 	h.Provider["plan_validation"] = "off"
-	h.oldTopic()
+	loss := "data_loss:" + h.oldTopic()
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.retention.ms": "-1"})
-	text := h.Plan(h.Resource(typeName), ofDefault(configs{"log.retention.ms": "3600000"})).Diagnostics.Warnings().String()
-	if !strings.Contains(text, "log.retention.ms: "+week+" -> 1 hour (broker 2, broker 3)") {
-		t.Errorf("%s", text)
-	}
-	text = h.Plan(h.Resource(typeName), ofBroker(1, configs{})).Diagnostics.Warnings().String()
-	if !strings.Contains(text, "Undeclared configs of broker 1") || !strings.Contains(text, "log.retention.ms: unlimited -> "+week) {
-		t.Errorf("%s", text)
-	}
+	h.Plan(h.Resource(typeName), ofDefault(configs{"log.retention.ms": "3600000"})).Diagnostics.Stop(t, loss).
+		Expect(t, "log.retention.ms: "+week+" -> 1 hour (broker 2, broker 3)")
+
+	said := h.Accepting("overwrite:broker/1").Plan(h.Resource(typeName), ofBroker(1, configs{})).Diagnostics
+	said.Warning(t, "Undeclared configs of broker 1")
+	said.Stop(t, loss).Expect(t, "log.retention.ms: unlimited -> "+week)
 }
 
-func TestDataLossWarningShowsNoSensitiveValue(t *testing.T) {
+func TestDataLossShowsNoSensitiveValue(t *testing.T) {
 	h := newHarness(t)
 	h.Provider["plan_validation"] = "off"
 	topic := h.oldTopic()
-	got := h.Plan(h.Resource(typeName), values{"broker_id": 1, "sensitive_config": configs{"log.retention.ms": "3612345"}}).Diagnostics.Warning(t, "Records of topic \""+topic)
-	got.Expect(t, "Risk: data_loss:", "log.retention.ms: (sensitive value) -> (sensitive value)")
+	got := h.Plan(h.Resource(typeName), values{"broker_id": 1, "sensitive_config": configs{"log.retention.ms": "3612345"}}).Diagnostics.Stop(t, "data_loss:"+topic)
+	got.Expect(t, "log.retention.ms: (sensitive value) -> (sensitive value)")
 	if strings.Contains(got.String(), "3612345") {
 		t.Errorf("%s", got)
 	}

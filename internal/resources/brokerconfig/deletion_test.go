@@ -41,11 +41,14 @@ func TestRiskOfDataLossComesTrue(t *testing.T) {
 		})
 	}
 
-	h.Apply(h.Resource(typeName), ofDefault(configs{"log.retention.ms": "86400000"})).OneWarning(t).Expect(t,
-		"up to 35 records", fmt.Sprintf("Group %q (0 members) has not read 18 of them", group), "Risk: unread_data_loss:"+inherits)
+	shorter, unread := ofDefault(configs{"log.retention.ms": "86400000"}), "unread_data_loss:"+inherits
+	h.Plan(h.Resource(typeName), shorter).Diagnostics.Stop(t, unread).
+		Expect(t, "up to 35 records", fmt.Sprintf("Group %q (0 members) has not read 18 of them", group))
+	h.Accepting(unread).Apply(h.Resource(typeName), shorter)
 	awaitDeletion(inherits)
 
 	adopted := values{"topic": overrides, "config": configs{"segment.ms": "3600000"}}
-	h.Apply(h.Resource("kafka_topic_config"), adopted).Expect(t, "unlimited -> 1 day", "up to 35 records", "Risk: data_loss:"+overrides)
+	h.Accepting("overwrite:"+overrides, "data_loss:"+overrides).Apply(h.Resource("kafka_topic_config"), adopted).
+		Expect(t, "unlimited -> 1 day", "up to 35 records", "Risk: data_loss:"+overrides)
 	awaitDeletion(overrides)
 }

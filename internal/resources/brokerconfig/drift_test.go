@@ -30,18 +30,21 @@ func TestConfigAddedOutsideTerraformIsResetOnThatBrokerOnly(t *testing.T) {
 	h.Empty(r, config)
 }
 
-func TestCreateWarnsOfUndeclaredConfigsAndResetsThem(t *testing.T) {
+func TestCreateResetsUndeclaredConfigsOnlyIfAccepted(t *testing.T) {
 	h := newHarness(t)
 	h.ChangeConfigs(acctest.Broker(2), acctest.Change{"log.roll.jitter.ms": "7000", storePassword: topSecret, "log.segment.delete.delay.ms": "86400000"})
-	r := h.Resource(typeName)
-	p := h.Plan(r, ofBroker(2, configs{"log.segment.delete.delay.ms": "86400000"}))
-	got := p.Diagnostics.OneWarning(t)
+	r, config := h.Resource(typeName), ofBroker(2, configs{"log.segment.delete.delay.ms": "86400000"})
+	got := h.Plan(r, config).Diagnostics.Stop(t, "overwrite:broker/2")
 	if got.Summary != "Undeclared configs of broker 2 will be reset" {
 		t.Errorf("%s", got)
 	}
-	got.Expect(t, `log.roll.jitter.ms = "7000"`, storePassword+" (the brokers hide its value)")
+	got.Expect(t, `"log.roll.jitter.ms" = "7000"`, storePassword+" (the brokers hide its value)")
+	h.ExpectNoWrites()
+
+	accepting := h.Accepting("overwrite:broker/2")
+	p := accepting.Plan(r, config)
 	h.Requests.Reset()
-	if again := h.ApplyPlan(p).OneWarning(t); again != got {
+	if again := accepting.ApplyPlan(p).OneWarning(t); again != p.Diagnostics.OneWarning(t) {
 		t.Errorf("Apply says something else: %s", again)
 	}
 	h.ExpectWrite(acctest.Broker(2), acctest.Change{"log.roll.jitter.ms": nil, storePassword: nil})

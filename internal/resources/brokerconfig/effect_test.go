@@ -104,10 +104,10 @@ func checkUnused(t *testing.T, h *acctest.Harness) {
 func checkMoreNetworkThreads(t *testing.T, h *acctest.Harness) {
 	t.Helper()
 	const versions = "listener.name.tls.ssl.enabled.protocols"
-	r := h.Create(typeName, ofBroker(1, configs{versions: "TLSv1.1"}))
+	r := h.Resource(typeName)
+	h.Accepting("outage:broker/1").Apply(r, ofBroker(1, configs{versions: "TLSv1.1"}))
 	defer h.Destroy(r)
 
-	h.Provider["fail_on_risks"] = []string{"outage"}
 	h.Plan(r, ofBroker(1, configs{versions: "TLSv1.1", "listener.name.tls.num.network.threads": "4"})).Diagnostics.One(t).
 		Expect(t, versions, "new network threads", "Risk: outage:broker/1")
 	unknown := values{versions: "TLSv1.1", "listener.name.tls.num.network.threads": acctest.Unknown}

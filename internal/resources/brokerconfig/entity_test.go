@@ -13,10 +13,12 @@ func TestChangedEntityReplacesTheResource(t *testing.T) {
 	h := newHarness(t)
 	r := h.Create(typeName, ofBroker(1, configs{"log.segment.delete.delay.ms": "86400000"}))
 	h.ChangeConfigs(acctest.Broker(2), acctest.Change{"log.flush.interval.ms": "7000"})
-	p := h.Plan(r, ofBroker(2, configs{"log.segment.delete.delay.ms": "86400000"}))
+	ofSecond, accepting := ofBroker(2, configs{"log.segment.delete.delay.ms": "86400000"}), h.Accepting("overwrite:broker/2")
+	h.Plan(r, ofSecond).Diagnostics.Stop(t, "overwrite:broker/2")
+	p := accepting.Plan(r, ofSecond)
 	p.Expect(t, acctest.Replace, "config", configs{"log.segment.delete.delay.ms": "86400000"})
 	p.Diagnostics.OneWarning(t).Expect(t, "Undeclared configs of broker 2 will be reset", "log.flush.interval.ms")
-	h.ApplyPlan(p).NoErrors(t)
+	accepting.ApplyPlan(p).NoErrors(t)
 	h.ExpectConfigs(acctest.Broker(1), configs{})
 	h.ExpectConfigs(acctest.Broker(2), configs{"log.segment.delete.delay.ms": "86400000"})
 	p = h.Plan(r, ofDefault(configs{"log.segment.delete.delay.ms": "86400000"}))
@@ -27,7 +29,7 @@ func TestChangedEntityReplacesTheResource(t *testing.T) {
 }
 
 func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
-	h := newHarness(t)
+	h := newHarness(t).withoutTopics()
 	for _, config := range []values{
 		{"broker_id": acctest.Unknown, "config": configs{"log.segment.delete.delay.ms": "86400000"}},
 		{"broker_id": 1, "config": values{"log.segment.delete.delay.ms": acctest.Unknown}},
@@ -35,15 +37,10 @@ func TestUnknownValuesAreAppliedWhenKnown(t *testing.T) {
 	} {
 		r := h.Resource(typeName)
 		p := h.Plan(r, config)
-		for _, d := range p.Diagnostics {
-			if config["broker_id"] == acctest.Unknown {
-				p.Diagnostics.OneWarning(t).Expect(t, "cannot list the configs", "unless accept_risks", "(unknown)")
-				continue
-			}
-			// An unknown map may have any config, and other tests leave records in internal topics.
-			if config["config"] != acctest.Unknown || !d.Warning || d.Summary != "Risk of a planned change was not checked" {
-				t.Errorf("Unexpected %s", d)
-			}
+		if config["broker_id"] == acctest.Unknown {
+			p.Diagnostics.OneWarning(t).Expect(t, "cannot list the configs", "the apply then stops before it resets one")
+		} else {
+			p.Diagnostics.None(t)
 		}
 		if probes, others := h.validations(); len(probes)+len(others) > 0 {
 			t.Errorf("Validations:\n%s", h.Requests)

@@ -24,9 +24,14 @@ var fakeDefaults = configs{
 	"compression.type":                  "producer",
 	"leader.replication.throttled.rate": "9223372036854775807",
 	"log.cleaner.threads":               "1",
+	"log.cleanup.policy":                "delete",
+	"log.retention.bytes":               "-1",
 	"process.roles":                     "broker",
 	"unclean.leader.election.enable":    "false",
 }
+
+// pluginSecret is unknown to brokers, so they hide its value, and describe it only if it is set.
+const pluginSecret = "com.example.token"
 
 func hours(count string) configs { return configs{"log.retention.hours": count} }
 
@@ -82,6 +87,8 @@ func startFakeBrokers(t *testing.T, files []configs, version *kversion.Versions,
 			return b.describe(request), nil, true
 		case *kmsg.IncrementalAlterConfigsRequest:
 			return b.alter(request), nil, true
+		case *kmsg.DescribeLogDirsRequest: // kfake lists no directory while it has no topic
+			return &kmsg.DescribeLogDirsResponse{Version: request.Version, Dirs: []kmsg.DescribeLogDirsResponseDir{{Dir: "/data"}}}, nil, true
 		default:
 			return nil, nil, false
 		}
@@ -102,6 +109,14 @@ func (b *fakeBroker) interceptBroker0(respond func(version int16) (response kmsg
 	})
 }
 
+// expectStored fails the test unless exactly these configs are set on an entity.
+func (b *fakeBroker) expectStored(t *testing.T, entity acctest.Entity, want configs) {
+	t.Helper()
+	if got := b.dynamic[entity.Name]; !maps.Equal(got, want) {
+		t.Errorf("The configs of %s are %v, want %v", entity, got, want)
+	}
+}
+
 func (b *fakeBroker) describe(request *kmsg.DescribeConfigsRequest) kmsg.Response {
 	b.reads.Add(1)
 
@@ -112,6 +127,13 @@ func (b *fakeBroker) describe(request *kmsg.DescribeConfigsRequest) kmsg.Respons
 			if config := b.config(asked.ResourceName, name); asked.ResourceName != "" || config.Source == kmsg.ConfigSourceDynamicDefaultBrokerConfig {
 				described.Configs = append(described.Configs, config)
 			}
+		}
+		if secret := b.config(asked.ResourceName, pluginSecret); secret.Value != nil {
+			secret.Value, secret.IsSensitive = nil, true
+			for i := range secret.ConfigSynonyms {
+				secret.ConfigSynonyms[i].Value = nil
+			}
+			described.Configs = append(described.Configs, secret)
 		}
 		response.Resources = append(response.Resources, described)
 	}

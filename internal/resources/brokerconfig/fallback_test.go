@@ -36,11 +36,11 @@ func TestWithoutIncrementalAlterConfigsAllConfigsAreSent(t *testing.T) {
 		"broker_id": 1, "config": configs{"log.segment.delete.delay.ms": "86400000"}, "unmanaged_keys": []string{"log.roll.*"},
 		"sensitive_config_wo": configs{storePassword: topSecret}, "sensitive_config_wo_version": 1,
 	}
-	r := h.Resource(typeName)
-	p := h.Plan(r, config)
-	p.Diagnostics.WithoutUnused().OneWarning(t).Expect(t, `log.flush.interval.ms = "7000"`)
+	r, accepting := h.Resource(typeName), h.Accepting("overwrite:broker/1")
+	p := accepting.Plan(r, config)
+	p.Diagnostics.WithoutUnused().OneWarning(t).Expect(t, `"log.flush.interval.ms" = "7000"`)
 	h.Requests.Reset()
-	h.ApplyPlan(p).NoErrors(t)
+	accepting.ApplyPlan(p).NoErrors(t)
 	h.ExpectCompleteWrite(acctest.Broker(1), configs{"log.segment.delete.delay.ms": "86400000", "leader.replication.throttled.rate": "1000000", "log.roll.ms": "7200000", storePassword: topSecret})
 	h.Empty(r, config)
 
@@ -77,7 +77,7 @@ func TestHiddenValueThatWouldBeLostIsAnError(t *testing.T) {
 	failed.Expect(t, append(lost, "Cannot create the configs of broker 1")...)
 	shown(t, failed.String())
 	h.ExpectConfigs(acctest.Broker(1), configs{"com.example.foreign": acctest.Hidden})
-	h.Provider["plan_validation"] = "error"
+	h.Provider["plan_validation"], h.Provider["accept_risks"] = "error", []string{"overwrite:broker/1"}
 	r := h.Resource(typeName)
 	p = h.Plan(r, ofBroker(1, configs{"log.segment.delete.delay.ms": "86400000"}))
 	p.Diagnostics.NoErrors(t)

@@ -64,6 +64,9 @@ func TestImportedSecretsAreShownByName(t *testing.T) {
 	r.ExpectState(t, "config", nil)
 	r.ExpectState(t, "sensitive_keys", []string{storePassword, truststore})
 	config := values{"broker_id": 1, "sensitive_config_wo": configs{storePassword: otherSecret}, "sensitive_config_wo_version": 1}
+	h.Plan(r, config).Diagnostics.Stop(t, "overwrite:broker/1").Expect(t, truststore)
+
+	h.Provider["accept_risks"] = []string{"overwrite:broker/1"}
 	p := h.Plan(r, config)
 	said := p.Diagnostics.WithoutUnused().BesidesWarning(t, "will be overwritten", storePassword)
 	said.OneWarning(t).Expect(t, "will be reset", truststore, "cannot be read back")
@@ -104,6 +107,7 @@ func TestReplacementKeepsOnlyTheSecretThatWasNeverDeclared(t *testing.T) {
 	r := h.Create(typeName, values{"broker_id": 1, "sensitive_config": configs{"listener.name.external.ssl.truststore.password": topSecret}})
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{storePassword: otherSecret})
 
+	h.Provider["accept_risks"] = []string{"overwrite:broker/1"}
 	w, config := h.Walk(), values{"broker_id": 1, "unmanaged_keys": []string{"*.password"}}
 	w.Refresh(r).NoErrors(t)
 	said := h.ApplyPlan(w.Replace(r, config))

@@ -3,6 +3,7 @@
 package brokerconfig_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,10 +24,23 @@ type lost struct{ entity, keys, brokers string }
 
 var lostOfBroker0 = lost{"broker 0", "compression.type", "broker 0: 30 days"}
 
+// acceptingHours accepts that broker 0 and the cluster default cut the retention.
+func (b *fakeBroker) acceptingHours() *fakeBroker {
+	b.Provider["accept_risks"] = []string{hoursRisk, "unread_data_loss:broker/default"}
+	return b
+}
+
+func withoutAcceptedHours(said acctest.Diagnostics) acctest.Diagnostics {
+	return slices.DeleteFunc(slices.Clone(said), func(d acctest.Diagnostic) bool {
+		return d.Contains("can cut the retention") && d.Contains("Accepted by accept_risks:")
+	})
+}
+
 // expectLostHours compares the whole text, which therefore has no declared value and no line with a risk.
-// Without brokers, it expects no message.
+// Without brokers, it expects no message. It leaves out the accepted risk of the change itself.
 func expectLostHours(t *testing.T, said acctest.Diagnostics, want lost) {
 	t.Helper()
+	said = withoutAcceptedHours(said)
 	if want.brokers == "" {
 		said.None(t)
 		return
@@ -61,7 +75,7 @@ func TestBrokersThatHaveLostTheirRetention(t *testing.T) {
 		"ms on the broker":          {file: hours("720"), own: month},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := startFakeBrokers(t, []configs{tt.file}, kversion.V3_6_0())
+			b := startFakeBrokers(t, []configs{tt.file}, kversion.V3_6_0()).acceptingHours()
 			b.Apply(b.Resource(typeName), ofDefault(tt.ofDefault))
 			b.Apply(b.Resource(typeName), ofBroker(0, tt.own))
 			r, want := b.Resource(typeName), lost{"broker 0", "compression.type", tt.named}
@@ -74,7 +88,7 @@ func TestBrokersThatHaveLostTheirRetention(t *testing.T) {
 }
 
 func TestOnlyDefaultsForTopicsLoseARetention(t *testing.T) {
-	b := startFakeBroker(t, kversion.V3_6_0())
+	b := startFakeBroker(t, kversion.V3_6_0()).acceptingHours()
 	r := b.Resource(typeName)
 	others := ofBroker(0, configs{"log.cleaner.threads": "2", "leader.replication.throttled.rate": "10000000"}).
 		With("unmanaged_keys", []string{"*"})
@@ -88,7 +102,7 @@ func TestOnlyDefaultsForTopicsLoseARetention(t *testing.T) {
 }
 
 func TestApplyNamesALostRetentionThatAnUnknownMapHid(t *testing.T) {
-	b := startFakeBroker(t, kversion.V3_6_0())
+	b := startFakeBroker(t, kversion.V3_6_0()).acceptingHours()
 	r, empty := b.Resource(typeName), ofBroker(0, configs{})
 	b.Apply(r, empty).None(t)
 
@@ -98,9 +112,9 @@ func TestApplyNamesALostRetentionThatAnUnknownMapHid(t *testing.T) {
 }
 
 func TestLostRetentionStopsNeitherTheImportNorTheRemedy(t *testing.T) {
-	b := startFakeBroker(t, kversion.V3_6_0())
+	b := startFakeBroker(t, kversion.V3_6_0()).acceptingHours()
 	b.Apply(b.Resource(typeName), compressed())
-	b.Provider["fail_on_risks"] = []string{"data_loss", "outage", "lockout"}
+	delete(b.Provider, "accept_risks")
 
 	r := b.Resource(typeName)
 	expectLostHours(t, b.Walk().Import(r, "0"), lostOfBroker0)
@@ -116,7 +130,7 @@ func TestLostRetentionStopsNeitherTheImportNorTheRemedy(t *testing.T) {
 }
 
 func TestRefreshBlamesTheEntityThatTheBrokerTakesADefaultFrom(t *testing.T) {
-	b := startFakeBroker(t, kversion.V3_6_0())
+	b := startFakeBroker(t, kversion.V3_6_0()).acceptingHours()
 	all, one := b.Resource(typeName), b.Resource(typeName)
 
 	b.Apply(all, ofDefault(configs{"compression.type": "gzip", "compression.gzip.level": "5"}))
@@ -132,7 +146,7 @@ func TestRefreshBlamesTheEntityThatTheBrokerTakesADefaultFrom(t *testing.T) {
 }
 
 func TestWriteOfTheClusterDefaultNamesEachBrokerThatResponds(t *testing.T) {
-	b := startFakeBrokers(t, []configs{hours("720"), hours("168"), hours("-1")}, kversion.V3_6_0())
+	b := startFakeBrokers(t, []configs{hours("720"), hours("168"), hours("-1")}, kversion.V3_6_0()).acceptingHours()
 	r := b.Resource(typeName)
 
 	want := lost{"the cluster default", "compression.type", "broker 0: 30 days\n  broker 2: unlimited"}
@@ -146,7 +160,7 @@ func TestWriteOfTheClusterDefaultNamesEachBrokerThatResponds(t *testing.T) {
 }
 
 func TestLostRetentionIsNamedAfterTheWaitForAValueHasTimedOut(t *testing.T) {
-	b := startFakeBroker(t, kversion.V3_6_0())
+	b := startFakeBroker(t, kversion.V3_6_0()).acceptingHours()
 	saved := b.Plan(b.Resource(typeName), ofDefault(configs{"compression.type": "lz4"}))
 
 	b.stuck.Store(&configs{"compression.type": "producer"})
@@ -163,7 +177,7 @@ func TestLostRetentionIsNamedAfterTheWaitForAValueHasTimedOut(t *testing.T) {
 }
 
 func TestResetRetentionThatABrokerStillUsesIsNotShown(t *testing.T) {
-	b := startFakeBroker(t, kversion.V3_6_0())
+	b := startFakeBroker(t, kversion.V3_6_0()).acceptingHours()
 	r, retention := b.Resource(typeName), configs{"log.retention.ms": "3715200000"}
 	b.Apply(r, compressed().With("sensitive_config", retention))
 
@@ -176,7 +190,7 @@ func TestResetRetentionThatABrokerStillUsesIsNotShown(t *testing.T) {
 }
 
 func TestStoredRetentionThatABrokerDoesNotUseHasItsOwnWarning(t *testing.T) {
-	b := startFakeBroker(t, kversion.V3_6_0())
+	b := startFakeBroker(t, kversion.V3_6_0()).acceptingHours()
 	r := b.Resource(typeName)
 	b.Apply(r, compressedWithRetention())
 
@@ -197,8 +211,9 @@ func TestPlanReportsTheErrorOfOneOfSeveralBrokers(t *testing.T) {
 
 func TestWarningAboutALostRetentionSendsNoRequest(t *testing.T) {
 	reads := func(version *kversion.Versions, warnings int) int32 {
-		b := startFakeBroker(t, version)
+		b := startFakeBroker(t, version).acceptingHours()
 		r := b.Resource(typeName)
+		b.Apply(r, ofDefault(configs{})) // the apply of a create reads the brokers for its check
 		saved := b.Plan(r, ofDefault(configs{"compression.type": "lz4"}))
 
 		b.reads.Store(0)

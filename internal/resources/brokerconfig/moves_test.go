@@ -23,12 +23,12 @@ const (
 	threeDays, oneWeek              = 72 * time.Hour, "604800000"
 )
 
-// newMoveHarness returns a harness that fails for all risks, and a topic with these partitions, the only one that it sees.
+// newMoveHarness returns a harness that also fails for unchecked risks, and a topic with these partitions, the only one that it sees.
 func newMoveHarness(t *testing.T, replicas ...[]int32) (h harness, topic string) {
 	h, topic = newHarness(t), testbed.UniqueName(t)
 	h.Cluster.CreateTopicOn(t, topic, replicas...)
 	h.Requests.Imitate(testbed.OnlyTopics(topic))
-	h.Provider["fail_on_risks"] = []string{"data_loss", "outage", "lockout", "key_order"}
+	h.Provider["fail_on_risks"] = []string{"outage", "lockout"}
 	return h, topic
 }
 
@@ -89,7 +89,6 @@ func TestTopicWritesItsRetentionBeforeItMoves(t *testing.T) {
 	t.Cleanup(func() { h.Cluster.DeleteTopic(t, topic) })
 	h.produceOld(topic, 20, threeDays)
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.retention.ms": oneDay})
-	h.Provider["fail_on_risks"] = []string{"data_loss"}
 
 	moved := config.With("assignment", values{"0": []int32{1, 2}})
 	h.Plan(r, moved.With("config", configs{"retention.bytes": "-1"})).Diagnostics.Errors().One(t).Expect(t, "Risk: data_loss:"+topic)
@@ -109,7 +108,6 @@ func TestTopicCannotRestoreWhatItsFollowerHasDeleted(t *testing.T) {
 	t.Cleanup(func() { h.Cluster.DeleteTopic(t, topic) })
 	h.produceOld(topic, 20, threeDays)
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"log.retention.ms": oneDay})
-	h.Provider["fail_on_risks"] = []string{"data_loss"}
 
 	pinned := config.With("assignment", values{"0": []int32{1, 2}}).With("config", configs{"retention.ms": oneWeek})
 	h.WaitFor("the follower to delete its records", func(context.Context) error {

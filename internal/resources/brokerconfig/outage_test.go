@@ -18,7 +18,6 @@ import (
 
 func TestOutageAndLockoutByBrokerConfigs(t *testing.T) {
 	h := newHarness(t)
-	h.Provider["fail_on_risks"] = []string{"outage", "lockout"}
 
 	for key, c := range map[string]struct{ value, risk string }{
 		"log.index.size.max.bytes":               {"10", "outage"},
@@ -42,7 +41,7 @@ func TestDefaultIndexBelowThatOfStoredRecords(t *testing.T) {
 	h.Cluster.Produce(t, overrides, 1, 1<<20)
 
 	said := h.Plan(h.Resource(typeName), ofDefault(configs{"log.index.size.max.bytes": "2048"})).Diagnostics
-	said.Expect(t, "log.index.size.max.bytes", "Risk: outage:"+inherits)
+	said.Errors().Expect(t, "log.index.size.max.bytes", "Risk: outage:"+inherits)
 	if strings.Contains(said.String(), overrides) {
 		t.Errorf("%s", said)
 	}
@@ -61,7 +60,8 @@ func TestIndexOfOneBrokerConcernsOnlyItsTopics(t *testing.T) {
 func TestRefreshWarnsOfAValueThatStopsTheStart(t *testing.T) {
 	h := newHarness(t)
 	for _, entity := range []acctest.Entity{acctest.Broker(1), acctest.ClusterDefault} {
-		r := h.Create(typeName, declare(entity, configs{"log.flush.interval.ms": "-1"}))
+		r := h.Resource(typeName)
+		h.Accepting("outage:"+objectOf(entity)).Apply(r, declare(entity, configs{"log.flush.interval.ms": "-1"}))
 		h.WaitFor("the warning", func(context.Context) error {
 			if said := h.Walk().Refresh(r).String(); !strings.Contains(said, "keep brokers from starting") {
 				return fmt.Errorf("the refresh says %q", said)
@@ -80,9 +80,10 @@ func TestOutageByAnInheritedValue(t *testing.T) {
 	h.ChangeConfigs(acctest.ClusterDefault, acctest.Change{"message.max.bytes": "10"})
 	defer h.ResetBrokerConfigs()
 
-	h.Destroy(ofFirst).Warning(t, "Configs of broker 1").Expect(t, "-> 10 B", "Risk: outage:broker/1")
-	h.Plan(ofTopic, nil).Diagnostics.OneWarning(t).Expect(t, "-> 10 B", "Risk: outage:"+topic)
-	h.Plan(h.Resource("kafka_topic"), values{"name": topic + "-new"}).Diagnostics.OneWarning(t).Expect(t, "Risk: outage:"+topic)
+	h.Plan(ofFirst, nil).Diagnostics.Stop(t, "outage:broker/1").Expect(t, "Configs of broker 1", "-> 10 B")
+	h.Accepting("outage:broker/1").Destroy(ofFirst)
+	h.Plan(ofTopic, nil).Diagnostics.Stop(t, "outage:"+topic).Expect(t, "-> 10 B")
+	h.Plan(h.Resource("kafka_topic"), values{"name": topic + "-new"}).Diagnostics.Stop(t, "outage:"+topic+"-new")
 }
 
 func TestDefaultMinInSyncNamesTheTopicsThatInheritIt(t *testing.T) {
@@ -111,8 +112,9 @@ func checkMinInSyncAboveThoseInSync(t *testing.T, h *acctest.Harness, topic stri
 	h.WaitFor("a record to be accepted", produce)
 
 	all := configs{minInSyncReplicas: "3"}
-	h.Plan(h.Resource(typeName), ofDefault(all)).Diagnostics.Expect(t, topic, "Risk: outage:broker/default")
-	h.Apply(h.Resource("kafka_topic_config"), values{"topic": topic, "config": all}).
+	h.Plan(h.Resource(typeName), ofDefault(all).With("unmanaged_keys", []string{"*"})).Diagnostics.
+		Stop(t, "outage:broker/default").Expect(t, topic)
+	h.Accepting("outage:"+topic).Apply(h.Resource("kafka_topic_config"), values{"topic": topic, "config": all}).
 		Expect(t, "partition 0 has 3 replicas (2 in sync)", "Risk: outage:"+topic)
 
 	h.WaitFor("a record to be rejected", func(ctx context.Context) error {

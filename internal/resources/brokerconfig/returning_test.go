@@ -34,7 +34,7 @@ func TestNoteAboutTheLastConfig(t *testing.T) {
 	hasFault := testbed.Has(testbed.ConfigsOfSnapshot)
 	expectNote("A destroy", h.Plan(r, nil), hasFault)
 	expectNote("An update", h.Plan(r, ofBroker(1, configs{})), hasFault)
-	expectNote("A create", h.Plan(h.Resource(typeName), ofBroker(1, configs{})), hasFault)
+	expectNote("A create", h.Accepting("overwrite:broker/1").Plan(h.Resource(typeName), ofBroker(1, configs{})), hasFault)
 
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{"leader.replication.throttled.rate": "1000000"})
 	expectNote("A destroy that leaves a throttle", h.Plan(r, nil), false)
@@ -65,7 +65,7 @@ func TestRemovedRetentionComesBack(t *testing.T) {
 	h.expectAfterRestart(short, 20)
 
 	t.Log("Wait for the snapshot")
-	h.Apply(h.Resource(typeName), ofBroker(1, configs{})).Expect(t, comesBack)
+	h.Accepting("overwrite:broker/1").Apply(h.Resource(typeName), ofBroker(1, configs{})).Expect(t, comesBack)
 	h.Cluster.WriteSnapshot(t)
 	h.expectAfterRestart(configs{}, 0)
 }
@@ -97,5 +97,6 @@ func (h harness) expectAfterRestart(want configs, wantDeleted int64) {
 		awaitDeleted(expires, check+1)
 	}
 	awaitDeleted(inherits, wantDeleted)
+	h.Cluster.DeleteTopic(t, inherits)                                      // its records would stop the next short retention
 	acctest.NewHarness(t, h.Cluster).ExpectConfigs(acctest.Broker(1), want) // the restart has closed the connections of h
 }

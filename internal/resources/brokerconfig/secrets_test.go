@@ -74,15 +74,18 @@ func TestWriteOnlySecretsFromCreateToDestroy(t *testing.T) {
 	h.ExpectWrite(acctest.Broker(1), acctest.Change{storePassword: otherSecret})
 	h.Empty(r, config)
 
-	// A secret that was added outside Terraform is deleted.
+	// A secret that was added outside Terraform is deleted, if the risk is accepted.
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{truststore: otherSecret})
 	h.Requests.Reset()
-	p = h.Plan(r, config)
+	h.Plan(r, config).Diagnostics.Stop(t, "overwrite:broker/1")
+	h.ExpectNoWrites()
+	accepting := h.Accepting("overwrite:broker/1")
+	p = accepting.Plan(r, config)
 	p.Diagnostics.OneWarning(t).Expect(t, "will be reset", truststore, "cannot be read back")
 	if p.Action != acctest.Update || !strings.Contains(fmt.Sprint(p.Before["sensitive_keys"]), truststore) || strings.Contains(fmt.Sprint(p.After["sensitive_keys"]), truststore) {
 		t.Fatalf("The plan is a %s from %v to %v", p.Action, p.Before, p.After)
 	}
-	h.ApplyPlan(p).OneWarning(t).Expect(t, "will be reset")
+	accepting.ApplyPlan(p).OneWarning(t).Expect(t, "will be reset")
 	h.ExpectWrite(acctest.Broker(1), acctest.Change{truststore: nil})
 	h.Empty(r, config)
 	shown(t, r.Raw()+fmt.Sprint(p.Before, p.After))
@@ -141,8 +144,8 @@ func TestSecretMovesToAnotherMap(t *testing.T) {
 func TestRejectedSecretIsNotShown(t *testing.T) {
 	h := newHarness(t)
 	for name, config := range map[string]values{
-		"flagged":    {"broker_id": 1, "sensitive_config": configs{"log.retention.bytes": topSecret}},
-		"write-only": {"broker_id": 1, "sensitive_config_wo": configs{"log.retention.bytes": topSecret}, "sensitive_config_wo_version": 1},
+		"flagged":    {"broker_id": 1, "sensitive_config": configs{"compression.type": topSecret}},
+		"write-only": {"broker_id": 1, "sensitive_config_wo": configs{"compression.type": topSecret}, "sensitive_config_wo_version": 1},
 	} {
 		for _, validation := range []string{"error", "warn", "off"} {
 			h.Provider["plan_validation"] = validation
@@ -155,7 +158,7 @@ func TestRejectedSecretIsNotShown(t *testing.T) {
 				t.Errorf("%s, %s: no error", name, validation)
 			}
 			for _, d := range said {
-				d.Expect(t, "Invalid value (sensitive value) for configuration log.retention.bytes")
+				d.Expect(t, "Invalid value (sensitive value) for configuration compression.type")
 				shown(t, d.String())
 			}
 		}

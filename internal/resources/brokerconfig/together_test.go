@@ -102,7 +102,7 @@ func TestChangesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 	ofTopic := func(before, after configs) step {
 		return step{typeName: topicConfig, before: values{"config": before}, after: values{"config": after}}
 	}
-	own := configs{"retention.ms": oneMonth}
+	own, deleting := configs{"retention.ms": oneMonth}, configs{"cleanup.policy": "delete"}
 	destroyTopic := step{typeName: topicConfig, before: values{"config": own}}
 	moreReplicas := step{typeName: "kafka_topic_assignment", after: values{"replication_factor": 3}}
 
@@ -114,7 +114,7 @@ func TestChangesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 		"two destroys":       {"data_loss", []step{{typeName: typeName, before: ofDefault(long)}, destroyTopic}},
 		"default and broker": {"data_loss", []step{lowerDefault, destroyBroker}},
 		"three resources":    {"data_loss", []step{lowerDefault, destroyBroker, destroyTopic}},
-		"policy of a topic":  {"data_loss", []step{lowerDefault, ofTopic(configs{"cleanup.policy": "compact"}, configs{})}},
+		"policy of a topic":  {"data_loss", []step{lowerDefault, ofTopic(configs{"cleanup.policy": "compact"}, deleting)}},
 		"policy of a broker": {"data_loss", []step{
 			{typeName: typeName, before: ofBroker(1, configs{"log.cleanup.policy": "compact"})},
 			ofTopic(own, configs{"retention.ms": oneDay}),
@@ -142,7 +142,7 @@ func TestChangesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 				}
 			}
 			h.produceOld(topic, 5, tenDays)
-			h.Provider["plan_validation"], h.Provider["fail_on_risks"] = "off", []string{"data_loss", "outage"}
+			h.Provider["plan_validation"] = "off"
 
 			for i, order := range orders(steps) {
 				if got := h.risksOf(topic, order[1:]); got != "" {
@@ -163,7 +163,7 @@ func TestLimitsOfOnePlanAddUpInEveryOrder(t *testing.T) {
 	high := configs{"message.max.bytes": "1000000", "log.index.size.max.bytes": "1000000"}
 	broker := h.Create(typeName, ofBroker(1, high))
 	h.produceLarge(topic)
-	h.Provider["plan_validation"], h.Provider["fail_on_risks"] = "off", []string{"outage"}
+	h.Provider["plan_validation"] = "off"
 
 	for object, lower := range map[string]configs{
 		topic:      {"message.max.bytes": "102400"},
@@ -188,7 +188,6 @@ func TestRenamedConfigsHaveOneVerdict(t *testing.T) {
 	config := values{"topic": topic, "config": configs{"retention.ms": oneMonth}}
 	steps := []step{{resource: h.Create(topicConfig, config)}, {resource: h.Resource(topicConfig), after: config}}
 	h.produceOld(topic, 5, tenDays)
-	h.Provider["fail_on_risks"] = []string{"data_loss"}
 
 	for i, order := range orders(steps) {
 		if got := h.risksOf(topic, order); got != "data_loss" {
@@ -214,7 +213,6 @@ func denyBrokerConfigs(q testbed.Request) testbed.Verdict {
 // Whichever broker describes the topics, one of the two is on a broker with another default.
 func TestTopicInheritsFromTheBrokersOfItsReplicas(t *testing.T) {
 	h := newHarness(t)
-	h.Provider["fail_on_risks"] = []string{"data_loss"}
 	for _, id := range []int{1, 3} {
 		h.Create(typeName, ofBroker(id, configs{"log.retention.ms": oneHour}))
 	}
@@ -240,7 +238,7 @@ func TestDefaultOfAnUnreachableBrokerIsUnknown(t *testing.T) {
 	config := values{"topic": topic, "config": configs{"retention.ms": oneDay}}
 	r := h.Create(topicConfig, config)
 	h.Cluster.ProduceAged(t, topic, 0, 5, 0)
-	h.Provider["fail_on_risks"], h.Provider["request_timeout"] = []string{"data_loss"}, "2s"
+	h.Provider["request_timeout"] = "2s"
 	h.Walk().Plan(r, nil).Diagnostics.None(t)
 
 	if err := h.Requests.Refuse(3); err != nil {
@@ -285,7 +283,6 @@ resource "kafka_topic_assignment" "orders" {
 	w.Run("apply", "-auto-approve").Succeeds()
 	h.produceOld(topic, 5, tenDays)
 	write(oneDay, `"min.insync.replicas" = 2`, 3)
-	w.FailOnRisks()
 
 	repeats, _ := strconv.Atoi(os.Getenv("TEST_PLAN_REPEATS"))
 	for range max(repeats, 1) {
