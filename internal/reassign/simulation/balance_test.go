@@ -197,7 +197,7 @@ func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.
 	}
 
 	o.terraform.Context = ctx
-	said := o.terraform.ApplyPlan(plan)
+	said := slices.DeleteFunc(o.terraform.ApplyPlan(plan), lacksAddress)
 	if len(said.Errors()) == 0 {
 		o.applied = o.goal
 	}

@@ -262,15 +262,17 @@ func TestPlanSaysThatLeadersRemainOnlyIfTheyDo(t *testing.T) {
 		begin  func(*operator, *partition)
 		goal   goal
 		remain bool
+		// awaitsCopy is set if the only other replica of the target is not in sync at the time of the plan.
+		awaitsCopy bool
 	}{
-		"a topic's move":                   {ofTopic, goal{}, false},
-		"a topic's move with a cordon":     {ofTopic, goal{cordoned: []int32{1}}, true},
-		"a topic's move, and a limit":      {ofTopic, goal{toEmpty: []int32{1}, maxBytes: 1}, false},
-		"its own move":                     {ofBalance, goal{}, false},
-		"its own move with a cordon":       {ofBalance, goal{cordoned: []int32{0}}, true},
-		"another tool's move":              {ofAnotherTool(0, 1, 2), goal{}, true},
-		"another tool's move that empties": {ofAnotherTool(0, 2), goal{toEmpty: []int32{1}}, false},
-		"the same for a topic in keep":     {ofAnotherTool(0, 2), goal{toEmpty: []int32{1}, keep: []string{"orders"}}, true},
+		"a topic's move":                   {ofTopic, goal{}, false, false},
+		"a topic's move with a cordon":     {ofTopic, goal{cordoned: []int32{1}}, true, false},
+		"a topic's move, and a limit":      {ofTopic, goal{toEmpty: []int32{1}, maxBytes: 1}, false, false},
+		"its own move":                     {ofBalance, goal{}, false, true},
+		"its own move with a cordon":       {ofBalance, goal{cordoned: []int32{0}}, true, true},
+		"another tool's move":              {ofAnotherTool(0, 1, 2), goal{}, true, false},
+		"another tool's move that empties": {ofAnotherTool(0, 2), goal{toEmpty: []int32{1}}, false, true},
+		"the same for a topic in keep":     {ofAnotherTool(0, 2), goal{toEmpty: []int32{1}, keep: []string{"orders"}}, true, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			besideOrders(t, func(t *testing.T, o *operator, orders *partition) {
@@ -284,9 +286,12 @@ func TestPlanSaysThatLeadersRemainOnlyIfTheyDo(t *testing.T) {
 					t.Errorf("The apply ends with %s", orders)
 				}
 				for _, said := range []acctest.Diagnostics{plan.Diagnostics, applied} {
-					if text := said.String(); strings.Contains(text, "Leaders remain") != tt.remain || strings.Contains(text, "still lead") {
+					if strings.Contains(said.String(), "Leaders remain") != tt.remain {
 						t.Errorf("With %s, the provider has said: %s", orders, said)
 					}
+				}
+				if strings.Contains(plan.Diagnostics.String(), "still lead") != tt.awaitsCopy || strings.Contains(applied.String(), "still lead") {
+					t.Errorf("The plan has said: %s\nThe apply has said: %s", plan.Diagnostics, applied)
 				}
 			})
 		})
