@@ -235,6 +235,11 @@ func (r *run) end(w write) {
 		r.cluster.setLost(e, false)
 	}
 
+	// A lost reset counts as made if an operator has made the same one, because the provider cannot tell them apart.
+	if isDestroy := w.of.writesConfigs() && w.of.to == nil; isDestroy && len(errs) == 0 {
+		r.isReset[e] = true
+	}
+
 	switch isShown := w.moves == nil && maps.Equal(r.now.configs[e], r.now.after(w).configs[e]); {
 	case w.fate.isMade && len(errs) > 0:
 		r.t.Errorf("The %s has failed: %s", w.of, errs)
@@ -246,9 +251,6 @@ func (r *run) end(w write) {
 // complete makes all brokers show a write.
 func (r *run) complete(w write) {
 	r.now = r.now.after(w)
-	if w.of.writesConfigs() && w.of.to == nil {
-		r.isReset[w.of.entity] = true
-	}
 	r.cluster.show(w.of.entity, w.change, allBrokers)
 	r.cluster.showReplicas(r.now.topics)
 }
