@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 var brokerCases = []testCase{
@@ -103,6 +104,9 @@ func brokerDrift(h *harness) {
 func brokerAdopts(h *harness) {
 	h.ChangeConfigs(acctest.Broker(2), acctest.Change{"log.flush.interval.ms": "9000"})
 	r, config := h.Resource(brokerType), ofBroker(2, configs{"log.segment.delete.delay.ms": "222222222"})
+	h.Plan(r, config).Diagnostics.Stop(h, "overwrite:broker/2")
+
+	h.accept("overwrite:broker/2")
 	p := h.Plan(r, config)
 	withoutForgetting(p.Diagnostics).OneWarning(h).Expect(h, "broker 2", "log.flush.interval.ms", "9000")
 	h.ApplyPlan(p).NoErrors(h)
@@ -212,8 +216,10 @@ func brokerSecrets(h *harness) {
 	h.ApplyPlan(h.updates(r, config)).WithoutUnused().None(h)
 	h.ExpectConfigs(acctest.Broker(1), configs{"log.segment.delete.delay.ms": "333333333", storeSecret: acctest.Hidden})
 
-	// An undeclared secret is reported by name and removed.
+	// An undeclared secret is reported by name, and removed if the risk is accepted.
 	h.ChangeConfigs(acctest.Broker(1), acctest.Change{storeSecret: nextSecret, otherSecret: secret})
+	h.Plan(r, config).Diagnostics.Stop(h, "overwrite:broker/1").Expect(h, otherSecret)
+	h.accept("overwrite:broker/1")
 	p := h.updates(r, config)
 	r.ExpectState(h, "sensitive_keys", []string{storeSecret, otherSecret})
 	h.ApplyPlan(p).NoErrors(h)
@@ -335,13 +341,13 @@ func withoutForgetting(said acctest.Diagnostics) acctest.Diagnostics {
 }
 
 func brokerForgets(h *harness) {
-	h.Provider["fail_on_risks"] = []string{"data_loss"}
+	delete(h.Provider, "accept_risks")
 	h.Plan(h.Resource(brokerType), ofDefault(configs{"num.io.threads": "5"})).Diagnostics.None(h)
 	said := h.Plan(h.Resource(brokerType), ofDefault(configs{"message.max.bytes": "2000000"})).Diagnostics
 
 	switch h.platform.options.Version {
 	case "2.2.2":
-		said.One(h).Expect(h, "KAFKA-9254", "Risk: data_loss:broker/default")
+		said.Stop(h, "data_loss:broker/default").Expect(h, "KAFKA-9254")
 	case "2.4.1":
 		said.OneWarning(h).Expect(h, "KAFKA-9254", "2.4.0 or 2.4.1")
 	default:
@@ -360,6 +366,7 @@ func brokerShadow(h *harness) {
 // ordinary config.
 func brokerReplicas(h *harness) {
 	const key = "min.insync.replicas"
+	h.Requests.Imitate(testbed.OnlyTopics(testbed.UniqueName(h))) // other cases leave topics with one replica
 	r := h.Resource(brokerType)
 	for _, config := range []configs{
 		{key: "2", "log.flush.interval.ms": "9000"}, {key: "1", "log.flush.interval.ms": "9000"}, {"log.flush.interval.ms": "9000"}, {key: "2"}, {}, {key: "1"},

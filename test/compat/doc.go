@@ -3,7 +3,7 @@
 // Package compat runs the acceptance tests of topic configs, broker configs and replica moves on Kafka 4.4
 // with separate controllers, on 4.0 and 3.9 in KRaft mode, and on 3.6, 2.4 and 2.2 with ZooKeeper. On these and on
 // Kafka 3.0 in KRaft mode, it checks that plans change nothing. On 3.7 in KRaft mode and 3.9 with ZooKeeper, it
-// has only the cases that make test lacks. On 3.6, a second cluster shows the loss of a retention in
+// has only the cases that make test lacks. On 3.6 and 3.7, further clusters show the loss of a retention in
 // hours (KAFKA-17584).
 //
 // The tables list the APIs that each version lacks. A test fails if a broker supports a listed API,

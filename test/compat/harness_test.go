@@ -33,6 +33,9 @@ func newHarness(t *testing.T, cluster *testbed.Cluster, p platform) *harness {
 	t.Helper()
 	h := &harness{T: t, Harness: acctest.NewHarness(t, cluster), platform: p}
 	h.CompleteSets = !h.offers(incremental)
+	if p.options.Version == "2.2.2" { // each default for topics is a risk there, see brokerForgets
+		h.accept("data_loss:broker/*")
+	}
 	h.ResetBrokerConfigs()
 	return h
 }
@@ -41,6 +44,12 @@ func newHarness(t *testing.T, cluster *testbed.Cluster, p platform) *harness {
 func (h *harness) Context() context.Context { return h.T.Context() }
 
 func (h *harness) offers(a *api) bool { return !slices.Contains(h.platform.lacks, a) }
+
+// accept adds an entry to accept_risks.
+func (h *harness) accept(entry string) {
+	entries, _ := h.Provider["accept_risks"].([]string)
+	h.Provider["accept_risks"] = append(entries, entry)
+}
 
 // topic creates a topic with configs and returns its name.
 func (h *harness) topic(own configs) string {

@@ -17,6 +17,8 @@ import (
 
 var retentionCases = []testCase{
 	{name: "the stop and its remedy", run: retentionInHours, version: "3.6.2"},
+	{name: "the remedy in server.properties", run: retentionInTheFile, version: "3.7.2"},
+	{name: "the stop on a fixed release", run: retentionOfFixedRelease, version: "3.7.2"},
 }
 
 const (
@@ -30,15 +32,9 @@ const (
 // After a change of any default for topics, a broker without log.retention.ms ignores
 // log.retention.hours and keeps records for 7 days (KAFKA-17584).
 func retentionInHours(h *harness) {
-	// The other cases need the default retention, and brokers that do not delete old records.
-	options := h.platform.options
-	options.Brokers = 2
-	options.ServerProperties = configs{"log.retention.hours": "720", "log.retention.check.interval.ms": "500"}
-	h = newHarness(h.T, testbed.Own(h.T, options), h.platform)
-
+	h = h.withHours(h.platform.options)
 	topic, size := h.agedTopic(10*day), configs{"message.max.bytes": "2097152"}
 	ofAll, ofSecond := h.Resource(brokerType), h.Resource(brokerType)
-	h.Provider["fail_on_risks"] = []string{"unread_data_loss"}
 
 	// The plans stop, and their validation does not trigger the fault.
 	h.expectRetentionStop(h.Plan(ofAll, ofDefault(size)), "default", 1, 2)
@@ -73,11 +69,59 @@ func retentionInHours(h *harness) {
 	h.expectRecords("the destroy", topic, 0, 0)
 }
 
+// retentionInTheFile follows "Before the change" of the guide on Kafka 3.7.1, which has the fault.
+func retentionInTheFile(h *harness) {
+	h = h.withHours(testbed.Options{Version: "3.7.1", SeparateControllers: true})
+	topic, size, ofAll := h.agedTopic(10*day), ofDefault(configs{"message.max.bytes": "2097152"}), h.Resource(brokerType)
+	addRetention := func(broker int) {
+		if err := h.Cluster.AddProperty(broker, "log.retention.ms", "2592000000"); err != nil {
+			h.Fatal(err)
+		}
+		h.restart(broker)
+		h.Cluster.WaitTopic(h, topic, 2)
+	}
+
+	h.expectRetentionStop(h.Plan(ofAll, size), "default", 1, 2)
+	addRetention(1)
+	h.expectRetentionStop(h.Plan(ofAll, size), "default", 2)
+
+	// Without the stop, the broker that still lacks the property deletes its records.
+	h.Accepting("unread_data_loss:broker/default").Apply(ofAll, size).BesidesWarning(h, lostRetention, "broker 2: 30 days")
+	h.expectRecords("the accepted change", topic, agedRecords, 0)
+
+	addRetention(2)
+	h.Cluster.ProduceAged(h, topic, 1, agedRecords, 10*day)
+	h.Apply(ofAll, ofDefault(configs{"message.max.bytes": "3145728"})).None(h)
+	h.expectRecords("the remedy", topic, agedRecords, agedRecords)
+}
+
+// The provider cannot tell Kafka 3.7.2 from 3.7.1, so its users accept the risk.
+func retentionOfFixedRelease(h *harness) {
+	h = h.withHours(h.platform.options)
+	topic, size, ofAll := h.agedTopic(10*day), ofDefault(configs{"message.max.bytes": "2097152"}), h.Resource(brokerType)
+
+	p := h.Plan(ofAll, size)
+	h.expectRetentionStop(p, "default", 1, 2)
+	p.Diagnostics.Expect(h, "If all brokers run 3.7.2 or 3.8.1, you can accept the risk.")
+
+	h.Accepting("unread_data_loss:broker/default").Apply(ofAll, size)
+	h.expectRecords("the accepted change", topic, agedRecords, agedRecords)
+}
+
+// withHours returns a harness for two new brokers with a retention of 720 hours. The other cases need the default
+// retention, and brokers that do not delete old records.
+func (h *harness) withHours(options testbed.Options) *harness {
+	h.Helper()
+	options.Brokers = 2
+	options.ServerProperties = configs{"log.retention.hours": "720", "log.retention.check.interval.ms": "500"}
+	return newHarness(h.T, testbed.Own(h.T, options), h.platform)
+}
+
 // expectRetentionStop fails the test unless the plan stops for KAFKA-17584 and names these brokers.
 func (h *harness) expectRetentionStop(p *acctest.Plan, id string, brokers ...int) {
 	h.Helper()
-	stop := p.Diagnostics.One(h)
-	stop.Expect(h, "KAFKA-17584", "message.max.bytes", "A retention in hours", "Risk: unread_data_loss:broker/"+id)
+	stop := p.Diagnostics.Stop(h, "unread_data_loss:broker/"+id)
+	stop.Expect(h, "KAFKA-17584", "message.max.bytes", "A retention in hours")
 
 	for _, broker := range h.Cluster.Brokers() {
 		line := fmt.Sprintf("broker %d: 30 days", broker.ID)

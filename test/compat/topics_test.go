@@ -40,6 +40,9 @@ func ofTopic(name string, config any) values { return values{"topic": name, "con
 func topicAdopts(h *harness) {
 	name := h.topic(configs{"segment.ms": "3600000", "retention.ms": "86400000"})
 	r, config := h.Resource(topicType), ofTopic(name, configs{"retention.ms": "172800000"})
+	h.Plan(r, config).Diagnostics.Stop(h, "overwrite:"+name)
+
+	h.accept("overwrite:" + name)
 	p := h.Plan(r, config)
 	p.Diagnostics.BesidesWarning(h, "will be overwritten", "86400000").OneWarning(h).Expect(h, name, "segment.ms", "3600000")
 	h.ApplyPlan(p).NoErrors(h)
@@ -167,7 +170,7 @@ func topicRefused(h *harness) {
 	check := func(key, value, code, text string) {
 		h.Helper()
 		for _, at := range []*acctest.Resource{h.Resource(topicType), r} {
-			got := h.Plan(at, ofTopic(name, configs{key: value})).Diagnostics.One(h)
+			got := h.Plan(at, ofTopic(name, configs{"flush.ms": "1000", key: value})).Diagnostics.One(h)
 			if got.Path != fmt.Sprintf("config[%q]", key) || !strings.HasPrefix(got.Detail, code+": ") {
 				h.Errorf("Not %s at %s: %s", code, key, got)
 			}
@@ -188,7 +191,7 @@ func topicRefusedAtApply(h *harness) {
 	name := h.topic(configs{"flush.ms": "1000"})
 	h.Provider["plan_validation"] = "off"
 	for key, c := range invalidConfigs(h) {
-		p := h.Plan(h.Resource(topicType), ofTopic(name, configs{key: c[0]}))
+		p := h.Plan(h.Resource(topicType), ofTopic(name, configs{"flush.ms": "1000", key: c[0]}))
 		p.Diagnostics.NoErrors(h)
 		got := h.ApplyPlan(p).One(h)
 		if got.Path != fmt.Sprintf("config[%q]", key) || !strings.HasPrefix(got.Detail, c[1]+": ") {
@@ -333,7 +336,7 @@ func topicDataLoss(h *harness) {
 	h.Apply(r, ofTopic(name, configs{"retention.ms": "86400000", "cleanup.policy": "compact"}))
 	h.Cluster.ProduceAged(h, name, 0, 1, 48*time.Hour)
 	for _, next := range []configs{{"retention.ms": "86400000"}, {"retention.ms": "3600000", "cleanup.policy": "delete"}} {
-		h.updates(r, ofTopic(name, next)).Diagnostics.OneWarning(h).Expect(h, "Risk: data_loss:"+name)
+		h.Plan(r, ofTopic(name, next)).Diagnostics.Stop(h, "data_loss:"+name)
 	}
 	h.updates(r, ofTopic(name, configs{"retention.ms": "172800000", "cleanup.policy": "compact"})).Diagnostics.None(h)
 }
