@@ -43,6 +43,10 @@ func TestBrokerGetsNoInvalidChangeBesideASecret(t *testing.T) {
 			}
 			h.ExpectNoWrites()
 
+			t.Log("The error has no numbers if the count is sensitive.")
+			count := config.With("sensitive_config", configs{pluginSecret: topSecret, "num.io.threads": "9"})
+			h.Plan(r, count).Diagnostics.One(t).Expect(t, ownCheck, "doubled at most at a time. Correct")
+
 			t.Log("A warning sends no request either.")
 			warning := h.For(t)
 			warning.Provider["plan_validation"] = "warn"

@@ -57,6 +57,20 @@ func TestCreateThatResetsAnUndeclaredConfig(t *testing.T) {
 		b.expectStored(t, entity, both)
 	})
 
+	onEachFakeEntity(t, "after a reset in the same apply", func(t *testing.T, b *fakeBroker, entity acctest.Entity) {
+		r, config, risk := b.Resource(typeName), declare(entity, declared), "overwrite:"+objectOf(entity)
+		b.Apply(r, declare(entity, configs{"compression.gzip.level": "5"}))
+		b.Walk().Replace(r, config).Diagnostics.Stop(t, risk).Expect(t, "compression.gzip.level")
+
+		saved := b.Accepting(risk).Walk().Replace(r, config)
+		b.dynamic[entity.Name][cleaners] = "2"
+
+		said := b.ApplyPlan(saved)
+		said.NoErrors(t)
+		said.Warning(t, "Undeclared configs").Expect(t, cleaners, "does not stop")
+		b.expectStored(t, entity, declared)
+	})
+
 	onEachFakeEntity(t, "imported", func(t *testing.T, b *fakeBroker, entity acctest.Entity) {
 		b.dynamic[entity.Name] = maps.Clone(present)
 		r := b.Resource(typeName)

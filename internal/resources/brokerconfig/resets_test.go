@@ -45,6 +45,11 @@ func TestResetThatShortensARetentionStops(t *testing.T) {
 				p.Diagnostics.Stop(t, risk).Expect(t, "30 days -> 7 days", first, second, `on_destroy = "keep"`)
 			}
 
+			t.Log("An unknown value can turn out to be null.")
+			unknown := h.Accepting("data_loss:"+first, "data_loss:"+second)
+			saved := unknown.Plan(r, declare(entity, values{"log.retention.ms": acctest.Unknown}))
+			unknown.ApplyWalk().Apply(saved, declare(entity, values{"log.retention.ms": nil})).Stop(t, risk).Expect(t, nothingWritten)
+
 			t.Log("The user can write the shorter value, or keep the present one.")
 			h.Plan(r, declare(entity, configs{"log.retention.ms": oneWeek})).Diagnostics.NoErrors(t)
 			h.Apply(imported, declare(entity, month).With("on_destroy", "keep"))
