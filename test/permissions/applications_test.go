@@ -44,7 +44,7 @@ func (h harness) appliedForNow(acls ...values) {
 		acl := h.applied("kafka_acl", config)
 		h.t.Cleanup(func() {
 			h.admin.Context = context.Background()
-			h.admin.Destroy(acl)
+			h.admin.Accepting("*:*").Destroy(acl)
 		})
 	}
 }
@@ -102,13 +102,13 @@ func (a application) startConsumer(t *testing.T, options ...kgo.Opt) *kgo.Client
 func TestACLsOfARunningConsumer(t *testing.T) {
 	a := newApplication(t)
 	onTopic, onGroup := a.allow("Read", "Topic", a.topic), a.allow("Read", "Group", a.name)
-	consumer, id := a.startConsumer(t), "Risk: outage:"+a.topic
+	consumer, id := a.startConsumer(t), "outage:"+a.topic
 
 	a.grant("DESCRIBE on Cluster", "DESCRIBE_CONFIGS on Cluster")
-	a.Plan(onTopic, nil).Diagnostics.OneWarning(t).Expect(t, "not checked", `DESCRIBE on Group "*"`, id)
+	a.Plan(onTopic, nil).Diagnostics.OneWarning(t).Expect(t, "not checked", `DESCRIBE on Group "*"`, "Risk: "+id)
 
 	a.becomePlanUser()
-	a.Plan(onGroup, nil).Diagnostics.OneWarning(t).Expect(t, a.name+`" has 1 member`, "moved block", id)
+	a.Plan(onGroup, nil).Diagnostics.Stop(t, id).Expect(t, a.name+`" has 1 member`, "moved block")
 	a.Plan(a.credential, nil).Diagnostics.OneWarning(t).Expect(t, "credential may stop", a.topic, "has 1 member")
 
 	a.Plan(a.credential, credentialOf(a.name).With("scram_iterations", 8192)).Diagnostics.OneWarning(t).Expect(t, "password again")
@@ -121,16 +121,17 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 
 	retired := a.Walk()
 	retired.Refresh(onTopic).None(t)
-	append(retired.Plan(onTopic, nil).Diagnostics, retired.Plan(onGroup, nil).Diagnostics...).OneWarning(t).Expect(t, id)
+	both := append(retired.Plan(onTopic, nil).Diagnostics, retired.Plan(onGroup, nil).Diagnostics...)
+	both.Stop(t, id)
+	both.Warnings().None(t)
 
 	renamed := a.Walk()
 	renamed.Plan(a.Resource("kafka_user_scram_credential"), credentialOf(a.name))
 	renamed.Plan(a.credential, nil).Diagnostics.Expect(t, "credential may stop", "moved block")
 
-	a.Provider["fail_on_risks"] = []string{"outage"}
 	denial := allowing(a.name, "All", "Topic", a.topic).With("acl_permission_type", "Deny")
-	a.Plan(a.Resource("kafka_acl"), denial).Diagnostics.One(t).Expect(t, "adds an ACL that denies", id)
-	a.Plan(onTopic, nil).Diagnostics.One(t).Expect(t, "will lose access", a.name+`-admin", "User:`+a.name+"-mirror", id)
+	a.Plan(a.Resource("kafka_acl"), denial).Diagnostics.Stop(t, id).Expect(t, "adds an ACL that denies")
+	a.Plan(onTopic, nil).Diagnostics.Stop(t, id).Expect(t, "will lose access", a.name+`-admin", "User:`+a.name+"-mirror")
 
 	a.Requests.Reset()
 	a.Plan(a.Resource("kafka_acl"), allowing("other", "Read", "Topic", a.topic)).Diagnostics.None(t)
@@ -138,7 +139,7 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 		t.Errorf("A new Allow sends %d requests for groups", n)
 	}
 
-	a.admin.Destroy(onTopic)
+	a.admin.Accepting(id).Destroy(onTopic)
 	a.expectError(kerr.TopicAuthorizationFailed, func(ctx context.Context) error { return consumer.PollFetches(ctx).Err() })
 
 	onTopic = a.allow("Read", "Topic", a.topic)
@@ -172,7 +173,6 @@ func TestRenamedACLOfARunningConsumer(t *testing.T) {
 	a.allow("Read", "Group", a.name)
 	a.startConsumer(t)
 	a.becomePlanUser()
-	a.Provider["fail_on_risks"] = []string{"outage"}
 
 	for _, createsFirst := range []bool{false, true} {
 		w := a.Walk()
@@ -188,7 +188,7 @@ func TestACLsOfARunningProducer(t *testing.T) {
 	a := newApplication(t)
 	prefix := allowing(a.name, "Write", "TransactionalID", a.name).With("resource_pattern_type_filter", "Prefixed")
 	onTopic, onIDs := a.allow("Write", "Topic", a.topic), a.applied("kafka_acl", prefix)
-	narrowed, id := prefix.With("resource_name", a.name+"-2"), "Risk: outage:"+a.topic
+	narrowed, id := prefix.With("resource_name", a.name+"-2"), "outage:"+a.topic
 
 	a.admin.Plan(onTopic, nil).Diagnostics.None(t)
 	a.admin.Plan(onIDs, nil).Diagnostics.None(t)
@@ -210,8 +210,8 @@ func TestACLsOfARunningProducer(t *testing.T) {
 		Expect(t, "may stop a running application", "did not check", `DESCRIBE on TransactionalID "*"`)
 
 	a.becomePlanUser()
-	a.Plan(onTopic, nil).Diagnostics.OneWarning(t).Expect(t, "Producers will lose", "got a record", id)
-	a.Plan(onIDs, narrowed).Diagnostics.OneWarning(t).Expect(t, a.name+`-1" had a transaction`, id)
+	a.Plan(onTopic, nil).Diagnostics.Stop(t, id).Expect(t, "Producers will lose", "got a record")
+	a.Plan(onIDs, narrowed).Diagnostics.Stop(t, id).Expect(t, a.name+`-1" had a transaction`)
 	a.Plan(onIDs, prefix.With("resource_name", a.name+"-1")).Diagnostics.None(t)
 
 	changed := a.Plan(a.credential, credentialOf(a.name).With("password", "canary-new")).Diagnostics
@@ -220,7 +220,7 @@ func TestACLsOfARunningProducer(t *testing.T) {
 		t.Errorf("The note shows the password: %s", changed)
 	}
 
-	a.admin.Apply(onIDs, narrowed)
+	a.admin.Accepting(id).Apply(onIDs, narrowed)
 	a.expectError(kerr.TransactionalIDAuthorizationFailed, transact)
 }
 
@@ -261,8 +261,6 @@ func TestOneFailedPlanNamesEveryOutageOfAnACL(t *testing.T) {
 		a.Cluster.CreateTopic(t, topic, 1, 1, nil)
 		a.Cluster.ProduceAged(t, topic, 0, 1, 0)
 	}
-	a.admin.Provider["fail_on_risks"] = []string{"outage"}
-	defer delete(a.admin.Provider, "fail_on_risks") // the clean-up removes the administrator of other tests' clients
 
 	said := a.admin.Plan(prefix, nil).Diagnostics
 	var ids []string
@@ -273,15 +271,13 @@ func TestOneFailedPlanNamesEveryOutageOfAnACL(t *testing.T) {
 		t.Fatalf("Want 10 errors with 13 IDs:\n%s", said)
 	}
 
-	a.admin.Provider["accept_risks"] = ids
-	a.admin.Plan(prefix, nil).Diagnostics.NoErrors(t)
+	a.admin.Accepting(ids...).Plan(prefix, nil).Diagnostics.NoErrors(t)
 }
 
 func TestProtectedPrincipal(t *testing.T) {
 	a := newApplication(t)
 	acl := a.applied("kafka_acl", onCluster(a.name, "AlterConfigs"))
 	a.becomePlanUser()
-	a.Provider["fail_on_risks"] = []string{"lockout"}
 	a.Plan(acl, nil).Diagnostics.None(t)
 	a.Plan(a.credential, nil).Diagnostics.None(t)
 
@@ -295,7 +291,8 @@ func TestProtectedPrincipal(t *testing.T) {
 	a.Plan(a.Resource(a.credential.Type), config).Diagnostics.One(t).Expect(t, "new password", id)
 
 	t.Log("After a rotation outside Terraform, the iterations bring back the former password.")
-	a.applied(a.credential.Type, config.With("password", "rotated").With("scram_iterations", 8192))
+	rotated := config.With("password", "rotated").With("scram_iterations", 8192)
+	a.admin.Accepting("overwrite:credential/"+a.name).Apply(a.Resource(a.credential.Type), rotated)
 	a.Plan(a.credential, config).Diagnostics.One(t).Expect(t, "new password", id)
 	a.admin.Apply(a.credential, config)
 	a.Plan(a.credential, config.With("scram_iterations", 8192)).Diagnostics.None(t)

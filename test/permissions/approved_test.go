@@ -12,7 +12,7 @@ import (
 )
 
 // pair returns two changes of which each alters the facts of the other. name is that of a user, and of a topic with
-// three replicas and a new record.
+// three replicas and a new record. It may accept the risks of its set-up.
 type pair func(t *testing.T, h *acctest.Harness, name string) [2]resourceChange
 
 func renamed(h *acctest.Harness, typeName string, config values) [2]resourceChange {
@@ -41,12 +41,15 @@ var pairs = map[string]pair{
 		name := h.Cluster.UniqueTopic(t, 1, 1)
 		h.Cluster.ProduceAged(t, name, 0, 1, 48*time.Hour)
 		h.Cluster.ProduceAged(t, name, 0, 1, 0)
+		h.Provider["accept_risks"] = []string{"data_loss:" + name}
 		return renamed(h, topicConfig, ofTopic(name, configs{"retention.ms": "86400000"}))
 	},
 	"a renamed low quota": func(_ *testing.T, h *acctest.Harness, name string) [2]resourceChange {
+		h.Provider["accept_risks"] = []string{"outage:quota/user=" + name}
 		return renamed(h, "kafka_quota", producerRate(values{"user": name}, 100))
 	},
 	"a client keeps the former quota of its user": func(_ *testing.T, h *acctest.Harness, name string) [2]resourceChange {
+		h.Provider["accept_risks"] = []string{"outage:quota/user=" + name}
 		user := values{"user": name}
 		return [2]resourceChange{
 			{h.Create("kafka_quota", producerRate(user, 100)), producerRate(user, 1_000_000)},
@@ -55,6 +58,7 @@ var pairs = map[string]pair{
 	},
 	"a renamed Deny": func(t *testing.T, h *acctest.Harness, name string) [2]resourceChange {
 		h.Cluster.Grant(t, name, onTopic("WRITE", name))
+		h.Provider["accept_risks"] = []string{"outage:" + name}
 		return renamed(h, "kafka_acl", allowing(name, "Write", "Topic", name).With("acl_permission_type", "Deny"))
 	},
 	"a new Allow and its Deny": func(_ *testing.T, h *acctest.Harness, name string) [2]resourceChange {
@@ -77,16 +81,16 @@ func TestApprovedChangesPassInBothOrders(t *testing.T) {
 				name := h.Cluster.UniqueTopic(t, 1, 3)
 				h.Cluster.ProduceAged(t, name, 0, 1, 0)
 				both := prepare(t, h, name)
+				delete(h.Provider, "accept_risks")
 
-				h.Provider["fail_on_risks"] = []string{"data_loss", "outage", "lockout", "key_order"}
+				h.Provider["fail_on_risks"] = []string{"outage", "lockout"}
 				h.Provider["accept_risks"] = strings.Fields(verdictOf(t, h.Terraform, both[:], false))
 				h.ApplyTogether([]*acctest.Resource{both[0].resource, both[1].resource}, []values{both[0].config, both[1].config}, []int{0, 1}, order)
 
-				delete(h.Provider, "fail_on_risks")
 				h.Empty(both[1].resource, both[1].config)
 				for _, change := range both {
 					if change.config != nil {
-						h.Destroy(change.resource)
+						h.Accepting("*:*").Destroy(change.resource)
 					}
 				}
 			})

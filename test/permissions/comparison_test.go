@@ -111,6 +111,12 @@ func compareTopics(t *testing.T, reader, validator *acctest.Harness) (counts tal
 		absent[i] = existing[i] + "-new"
 	}
 
+	// Some valid samples are harmful, such as a retention of 0.
+	all := strings.TrimSuffix(existing[0], "0") + "*"
+	for _, h := range []*acctest.Harness{reader, validator} {
+		h.Provider["accept_risks"] = []string{"outage:" + all, "data_loss:" + all}
+	}
+
 	changes := topicChanges(rand.New(rand.NewPCG(36, 1)), described)
 	for sets := range slices.Chunk(changes, perPlan) {
 		ofExisting := alterVerdicts(t, reader, kmsg.ConfigResourceTypeTopic, existing, sets)
@@ -225,6 +231,7 @@ func compareBroker(t *testing.T, reader *acctest.Harness) {
 	}
 
 	var counts tally
+	reader.Provider["accept_risks"] = []string{"outage:broker/1", "lockout:broker/1"} // a word replaces the listeners
 	for _, set := range []configs{present, mistyped} {
 		config := values{"broker_id": 1, "config": set, "unmanaged_keys": []string{"*"}}
 		said := reader.Plan(reader.Resource(brokerConfig), config).Diagnostics.Errors()

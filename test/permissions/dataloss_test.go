@@ -15,18 +15,13 @@ func TestRisksNameTheMissingPermission(t *testing.T) {
 
 	h.grant(onTopic("ALTER_CONFIGS", topic))
 	lower := values{"topic": topic, "config": configs{"retention.ms": "86400000"}}
+	h.Provider["accept_risks"] = []string{"data_loss:" + topic}
 	for _, step := range []struct{ says, grant string }{
 		{"Grant " + onTopic("DESCRIBE", topic), onTopic("DESCRIBE", topic)},
 		{"lacks DESCRIBE on Cluster", "DESCRIBE on Cluster"},
 		{"lacks DESCRIBE on Group", `DESCRIBE on Group "*"`},
 	} {
-		delete(h.Provider, "fail_on_risks")
-		said := h.Plan(h.Resource(topicConfig), lower).Diagnostics
-		said.NoErrors(t)
-		said.Expect(t, "did not check", step.says)
-
-		h.Provider["fail_on_risks"] = []string{"unread_data_loss"}
-		h.Plan(h.Resource(topicConfig), lower).Diagnostics.One(t).Expect(t, step.says, "Risk: unread_data_loss:"+topic)
+		h.Plan(h.Resource(topicConfig), lower).Diagnostics.Stop(t, "unread_data_loss:"+topic).Expect(t, "did not check", step.says)
 		h.grant(step.grant)
 	}
 
@@ -38,7 +33,6 @@ func TestRisksOfADefaultIncludeHiddenTopics(t *testing.T) {
 	h := newHarness(t)
 	h.Cluster.ProduceAged(t, h.Cluster.UniqueTopic(t, 1, 1), 0, 1, 72*time.Hour)
 	h.grant("DESCRIBE on Cluster", "DESCRIBE_CONFIGS on Cluster")
-	h.Provider["fail_on_risks"] = []string{"data_loss"}
 
 	lower := values{"cluster_default": true, "config": configs{"log.retention.ms": "86400000"}}
 	h.Plan(h.Resource(brokerConfig), lower).Diagnostics.One(t).Expect(t, "DESCRIBE_CONFIGS on Topic", "unread_data_loss:broker/default")

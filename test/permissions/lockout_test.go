@@ -22,7 +22,7 @@ func onCluster(user, operation string) values {
 
 func credentialOf(user string) values { return userOf(user, 4096).With("password", user+"-secret") }
 
-// selfManaged returns a harness that fails on lockouts, and that connects with a credential and an ACL in its own state.
+// selfManaged returns a harness that connects with a credential and an ACL in its own state.
 func selfManaged(t *testing.T) (h harness, credential, acl *acctest.Resource) {
 	t.Helper()
 	h = newHarness(t)
@@ -31,7 +31,6 @@ func selfManaged(t *testing.T) (h harness, credential, acl *acctest.Resource) {
 	h.Provider = values{
 		"bootstrap_servers": h.Requests.BootstrapServers(),
 		"sasl":              values{"mechanism": testbed.ScramSHA512, "username": h.user, "password": h.user + "-secret"},
-		"fail_on_risks":     []string{"lockout"},
 	}
 
 	return h, h.applied("kafka_user_scram_credential", credentialOf(h.user)), h.applied("kafka_acl", onCluster(h.user, "All"))
@@ -96,10 +95,14 @@ func TestLockoutByTheOwnCredential(t *testing.T) {
 	h.Plan(credential, config.With("scram_iterations", 8192)).Diagnostics.None(t)
 	h.Plan(h.Resource(credential.Type), config.With("scram_mechanism", "SCRAM-SHA-256")).Diagnostics.None(t)
 	h.Plan(credential, config.With("password", "canary-new")).Diagnostics.One(t).Expect(t, "its own password", id)
-	h.Plan(credential, config.With("password", acctest.Unknown)).Diagnostics.One(t).Expect(t, "not checked", id)
 	h.Plan(credential, config.With("username", "other")).Diagnostics.One(t).Expect(t, "its own credential", id)
 
-	delete(h.Provider, "fail_on_risks")
+	unknown := config.With("password", acctest.Unknown)
+	h.Plan(credential, unknown).Diagnostics.OneWarning(t).Expect(t, "not checked", id)
+	h.Provider["fail_on_risks"] = []string{"lockout"}
+	h.Plan(credential, unknown).Diagnostics.One(t).Expect(t, "not checked", id)
+
+	h.Provider["accept_risks"] = []string{"lockout:credential/" + h.user}
 	p := h.Plan(credential, nil)
 	p.Diagnostics.OneWarning(t).Expect(t, "its own credential", id)
 	h.ApplyPlan(p) // it may fail, because it can no longer connect to the other brokers
@@ -116,7 +119,9 @@ func TestLockoutOfEveryone(t *testing.T) {
 	}
 
 	denial := aclOn(topic, "Write").With("acl_principal", "User:*").With("acl_permission_type", "Deny")
-	h.admin.Apply(h.Resource("kafka_acl"), denial).Warning(t, "ACL denies everyone").Expect(t, "Risk: lockout:deny/topic/"+topic)
+	id, admin := "lockout:deny/topic/"+topic, h.admin.Accepting("outage:"+topic)
+	admin.Plan(h.Resource("kafka_acl"), denial).Diagnostics.Stop(t, id).Expect(t, "ACL denies everyone")
+	admin.Accepting("outage:"+topic, id).Apply(h.Resource("kafka_acl"), denial)
 	h.expectError(kerr.TopicAuthorizationFailed, write)
 }
 

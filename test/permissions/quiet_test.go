@@ -63,6 +63,7 @@ func terminalLines(d acctest.Diagnostic) (lines int) {
 func TestOrdinaryChangesOfAPlanUserAreQuiet(t *testing.T) {
 	h, name := newHarness(t), testbed.UniqueName(t)
 	h.becomePlanUser()
+	h.Provider["accept_risks"] = []string{"key_order:" + name + "-partitions"}
 	retention := func(ms string) values {
 		return values{"config": configs{"retention.ms": ms, "min.insync.replicas": "1"}}
 	}

@@ -23,8 +23,8 @@ type column struct {
 	unknownName, unknownValue, unknownConnection bool
 	// afterPlan: the change outside Terraform comes between the plan and its apply.
 	afterPlan bool
-	// unlisted: fail_on_risks is empty, so only a loss of records stops the apply.
-	unlisted  bool
+	// byDefault: fail_on_risks is empty.
+	byDefault bool
 	noRefresh bool
 }
 
@@ -35,13 +35,13 @@ var columns = []column{
 	{name: "saved create", afterPlan: true},
 	{name: "saved update", updates: true, afterPlan: true},
 	{name: "saved destroy", destroys: true, afterPlan: true},
-	{name: "no refresh", updates: true, noRefresh: true, unlisted: true},
+	{name: "no refresh", updates: true, noRefresh: true, byDefault: true},
 }
 
 // bodies returns the bodies of a resource before and after the change. Both are empty if the cell does not exist.
 func (col column) bodies(c cell) (before, after string) {
 	switch {
-	case col.unlisted && c.risk != "data_loss", col.destroys && c.createsTopic:
+	case col.destroys && c.createsTopic:
 		return "", ""
 	case col.updates:
 		return c.start, c.update
@@ -58,7 +58,7 @@ func (col column) bodies(c cell) (before, after string) {
 
 // stopsPlan reports whether the plan has all that it needs to stop the change.
 func (col column) stopsPlan(c cell) bool {
-	return c.isHarmful && (col.unknownValue || col.unknownName && c.seesUnknownName)
+	return c.isHarmful && (col.unknownValue || col.noRefresh || col.unknownName && c.seesUnknownName)
 }
 
 // table has all cells of a column in one configuration.
@@ -129,6 +129,24 @@ func (tb table) declare(changes func(cell) bool) {
 	tb.Write("main.tf", hcl)
 }
 
+// accept accepts the risk of the cells that match. It always accepts the reset of the retention that expose has set,
+// so that only its effect on records counts.
+func (tb table) accept(matches func(cell) bool) {
+	var entries []string
+	for _, c := range tb.cells {
+		switch c.typeName {
+		case topicConfig:
+			entries = append(entries, "overwrite:"+c.name)
+		case brokerConfig:
+			entries = append(entries, fmt.Sprint("overwrite:broker/", c.broker))
+		}
+		if matches(c) {
+			entries = append(entries, "*"+c.risk+":*"+c.name+"*")
+		}
+	}
+	tb.AcceptRisks(entries...)
+}
+
 func (tb table) expose() {
 	for _, c := range tb.cells {
 		c.expose(c)
@@ -182,16 +200,19 @@ func TestAccNoWriteEscapesTheChecks(t *testing.T) {
 }
 
 func (tb table) run() {
-	all, isHarmful := func(cell) bool { return true }, func(c cell) bool { return c.isHarmful }
+	all, none := func(cell) bool { return true }, func(cell) bool { return false }
+	isHarmful := func(c cell) bool { return c.isHarmful }
 	refresh := "-refresh=" + strconv.FormatBool(!tb.noRefresh)
 
 	if tb.updates || tb.destroys || tb.unknownValue {
-		tb.declare(func(cell) bool { return false })
+		tb.declare(none)
+		tb.accept(func(c cell) bool { return c.typeName == "kafka_quota" }) // it starts from a very low rate
 		tb.Run("apply", "-auto-approve").Succeeds()
 	}
-	if !tb.unlisted {
+	if !tb.byDefault {
 		tb.FailOnRisks()
 	}
+	tb.accept(none)
 	if !tb.afterPlan {
 		tb.expose()
 	}
@@ -219,7 +240,7 @@ func (tb table) run() {
 	}
 
 	tb.t.Log("A new plan shows the real change, and can be applied.")
-	tb.Setenv("KAFKA_FAIL_ON_RISKS", "")
+	tb.accept(isHarmful)
 	tb.expectRisks(tb.Run("apply", "-json", "-auto-approve", refresh).Succeeds().Diagnostics("warning"), isHarmful)
 	tb.expectWritten(all)
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-// The plan user has seen that the reset is harmless. The apply user may not read the facts for that.
+// The plan user has seen that the reset deletes nothing yet. The apply user may not read the facts for that.
 func TestApplyWarnsOfAFactThatItMayNotRead(t *testing.T) {
 	h := newHarness(t)
-	h.Provider["fail_on_risks"] = []string{"data_loss", "outage"}
+	h.Provider["fail_on_risks"] = []string{"outage"}
 
 	for missing, granted := range map[string][]string{
 		"DESCRIBE on Topic":           {"ALTER_CONFIGS"},
@@ -25,7 +25,8 @@ func TestApplyWarnsOfAFactThatItMayNotRead(t *testing.T) {
 			h.grant(onTopic(operation, topic))
 		}
 
-		diags := h.ApplyPlan(h.admin.Plan(h.Resource(topicConfig), ofTopic(topic, configs{})))
+		h.Provider["accept_risks"] = []string{"overwrite:" + topic}
+		diags := h.ApplyPlan(h.admin.Accepting("overwrite:"+topic).Plan(h.Resource(topicConfig), ofTopic(topic, configs{})))
 		diags.NoErrors(t)
 		diags.Expect(t, "Risk of a write was not checked", missing)
 	}
@@ -46,11 +47,9 @@ func TestUnknownBrokersOfAnUpdateGetANote(t *testing.T) {
 	config := values{"topic": h.Cluster.AssignedTopic(t, []int32{1, 2})}
 	r := h.Create(topicAssignment, config.With("replication_factor", 2))
 
-	for _, name := range []string{"outage", "data_loss"} {
-		h.Provider["fail_on_risks"] = []string{name}
-		for attribute, value := range (values{"assignment": values{"0": acctest.Unknown}, "placement": values{"brokers": acctest.Unknown}}) {
-			note := h.Plan(r, config.With(attribute, value)).Diagnostics.OneWarning(t)
-			note.Expect(t, "during a copy", "inherit harmful configs", attribute+" is not known")
-		}
+	h.Provider["fail_on_risks"] = []string{"outage"}
+	for attribute, value := range (values{"assignment": values{"0": acctest.Unknown}, "placement": values{"brokers": acctest.Unknown}}) {
+		note := h.Plan(r, config.With(attribute, value)).Diagnostics.OneWarning(t)
+		note.Expect(t, "during a copy", "inherit harmful configs", attribute+" is not known")
 	}
 }

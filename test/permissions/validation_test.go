@@ -46,6 +46,7 @@ func TestStandInHasTheCompleteConfigs(t *testing.T) {
 	}
 
 	t.Log("Without unmanaged_keys, a new resource resets the other config.")
+	h.Provider["accept_risks"] = []string{"overwrite:" + topic}
 	h.Plan(h.Resource(topicConfig), ofTopic(topic, configs{"min.compaction.lag.ms": "6000"})).Diagnostics.NoErrors(t)
 	h.ExpectNoStandIn()
 }

@@ -66,12 +66,12 @@ func choiceOfState(t *testing.T, h *acctest.Harness) changeChoice {
 	t.Helper()
 	const topic = "_schemas"
 	h.Cluster.CreateTopicOn(t, topic, []int32{1})
+	of := func(c configs) values { return values{"topic": topic, "config": c} }
+	declared := h.Create(topicConfig, of(configs{"cleanup.policy": "compact"}))
 	if err := h.Client.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Key: []byte("key")}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
 
-	of := func(c configs) values { return values{"topic": topic, "config": c} }
-	declared := h.Create(topicConfig, of(configs{"cleanup.policy": "compact"}))
 	return changeChoice{
 		{{declared, nil}},
 		{{declared, of(configs{"cleanup.policy": "compact,delete"})}},
@@ -90,8 +90,8 @@ func choiceOfReader(t *testing.T, h *acctest.Harness) changeChoice {
 	credential := h.Create("kafka_user_scram_credential", credentialOf(topic))
 	t.Cleanup(func() {
 		h.Context = context.Background()
-		h.Destroy(onTopic)
-		h.Destroy(onGroup)
+		h.Accepting("*:*").Destroy(onTopic)
+		h.Accepting("*:*").Destroy(onGroup)
 	})
 	return changeChoice{
 		{{onTopic, nil}, {onGroup, nil}, {credential, nil}},
@@ -147,8 +147,8 @@ func choiceOfACLs(t *testing.T, h *acctest.Harness, topic string) changeChoice {
 	first, second := h.Create("kafka_acl", writer("-a")), h.Create("kafka_acl", writer("-b"))
 	t.Cleanup(func() {
 		h.Context = context.Background()
-		h.Destroy(first)
-		h.Destroy(second)
+		h.Accepting("*:*").Destroy(first)
+		h.Accepting("*:*").Destroy(second)
 	})
 
 	added := func(config values) resourceChange { return resourceChange{h.Resource("kafka_acl"), config} }
@@ -208,7 +208,7 @@ func TestEachSetOfChangesHasOneVerdict(t *testing.T) {
 	tf := acctest.New(t, values{
 		"bootstrap_servers": h.Cluster.BootstrapServers(),
 		"plan_validation":   "off",
-		"fail_on_risks":     []string{"data_loss", "outage", "lockout", "key_order"},
+		"fail_on_risks":     []string{"outage", "lockout"},
 	})
 
 	verdicts := map[string]int{}
