@@ -51,6 +51,8 @@ func TestAccUserScramCredential_examples(t *testing.T) {
 
 	w.Run("state", "rm", "kafka_user_scram_credential.billing").Succeeds()
 	example("import-by-string-id.tf")
+	w.Run("plan").Exits(cli.Failed).Says("Risk: overwrite:credential/billing")
+	w.AcceptRisks("overwrite:credential/billing")
 	w.Run("plan", "-out=import").Succeeds().Says("1 to import, 0 to add")
 	w.Run("apply", "import").Succeeds()
 	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)

@@ -40,6 +40,7 @@ func TestOnlyADeniedListOfCredentialsIsBlamedOnAnACL(t *testing.T) {
 			return &kmsg.DescribeUserSCRAMCredentialsResponse{Version: request.GetVersion(), ErrorCode: failure.Code}, nil, true
 		})
 		tf.Provider["fail_on_risks"] = []string{"lockout"}
+		tf.Provider["plan_validation"] = "off" // it would report the failed request as well
 
 		said := tf.Plan(tf.Resource(scramUser), credential("alice", nil)).Diagnostics.One(t)
 		if said.Expect(t, aliceIsLockedOut, "did not check", failure.Message); said.Contains("DESCRIBE on Cluster") != isDenied {
@@ -56,12 +57,14 @@ func TestWriteByAnotherToolCountsUntilThePasswordIsWritten(t *testing.T) {
 	}
 	r := tf.Resource(scramUser)
 	tf.Apply(r, with(4096, "canary-declared"))
-	tf.Apply(tf.Resource(scramUser), with(8192, "canary-rotated"))
+	accepting := tf.Accepting("lockout:credential/alice")
+	accepting.Apply(tf.Resource(scramUser), with(8192, "canary-rotated"))
 
 	// This update takes over the iterations, and writes nothing.
 	tf.Apply(r, with(8192, "canary-declared").With("timeouts", values{"update": "1m"}))
 
-	tf.Apply(r, with(4096, "canary-declared")).Expect(t, aliceIsLockedOut)
+	tf.Plan(r, with(4096, "canary-declared")).Diagnostics.One(t).Expect(t, aliceIsLockedOut)
+	accepting.Apply(r, with(4096, "canary-declared"))
 	for _, said := range tf.Plan(r, with(5000, "canary-declared")).Diagnostics {
 		if said.Contains(aliceIsLockedOut) {
 			t.Errorf("Kafka has the declared password again, but the plan says: %s", said)

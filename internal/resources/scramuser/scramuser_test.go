@@ -256,7 +256,8 @@ func TestImportedCredentialNeedsNoPassword(t *testing.T) {
 			h.Empty(r, known.With("password_wo", "canary-password"))
 			h.ExpectNoWrites()
 			h.Plan(r, known.With("scram_iterations", 5000)).Diagnostics.One(t).Expect(t, "Set password_wo or password", "set scram_iterations = 4096")
-			h.Plan(r, known.With("password", "canary-password")).Expect(t, acctest.Update, "scram_iterations", 4096)
+			accepting := h.Accepting("overwrite:credential/" + user)
+			accepting.Plan(r, known.With("password", "canary-password")).Expect(t, acctest.Update, "scram_iterations", 4096)
 			// With ignore_changes = [password], only the apply sees the password.
 			version := known.With("password_wo_version", "2")
 			plan := h.Plan(r, version)
@@ -450,17 +451,4 @@ func secretsOf(t testing.TB, requests *testbed.Recorder) []string {
 		t.Fatalf("No secrets were sent: %s", requests)
 	}
 	return secrets
-}
-
-// A create would change the password of a user that exists already. An instance that takes over the
-// credential of another one has no warning: that is in the state.
-func TestPlanWarnsBeforeItReplacesAPassword(t *testing.T) {
-	h := acctest.NewHarness(t, testbed.Shared(t))
-	user := testbed.UniqueName(t)
-	r := h.Create(scramUser, credential(user, nil))
-	d := h.Plan(h.Resource(scramUser), credential(user, nil)).Diagnostics.OneWarning(t)
-	d.Expect(t, user, "can no longer log in", "declare neither password nor password_wo", "password_wo_version", user+"|"+sha512)
-	w := h.Walk()
-	w.Refresh(r).None(t)
-	w.Plan(h.Resource(scramUser), credential(user, nil)).Diagnostics.None(t)
 }

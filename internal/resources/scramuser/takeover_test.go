@@ -59,6 +59,7 @@ func TestEmptyTextsOfAnotherProviderWriteNoPassword(t *testing.T) {
 				return nil, nil, false
 			})
 
+			tf = tf.Accepting("lockout:credential/alice")
 			plan := tf.Plan(storedAlice(tf, tt.schemaVersion, tt.state), ofAlice(tt.config))
 			tf.ApplyPlan(plan).NoErrors(t)
 			if plan.Action != tt.action || wrote.Load() != tt.writes {
