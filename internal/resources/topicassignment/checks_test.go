@@ -59,8 +59,8 @@ func TestCheckMinInsyncReplicas(t *testing.T) {
 }
 
 // A partition with fewer replicas than min.insync.replicas accepts records, but not while another replica is copied.
-// The check min_insync_replicas warns of that, and the remedy in the warning works.
-func TestCopyThatStopsProducersIsAWarning(t *testing.T) {
+// The check min_insync_replicas reports that risk, and its remedy works.
+func TestCopyThatStopsProducersIsARisk(t *testing.T) {
 	b := newBench(t)
 	topic := testbed.UniqueName(t)
 	b.cluster.CreateTopic(t, topic, 1, 1, map[string]string{"min.insync.replicas": "2"})
@@ -70,14 +70,13 @@ func TestCopyThatStopsProducersIsAWarning(t *testing.T) {
 	more := values{"topic": topic, "replication_factor": 2}
 	const summary = "Producers to topic"
 	for _, config := range []values{more, explicit(topic, lists{{b.describe(topic).Partitions[0].Leader%5 + 1}})} {
-		said := b.tf.Plan(r, config).Diagnostics
-		said.NoErrors(t)
-		said.Warning(t, summary).Expect(t, topic, "partition 0 has 1 replica", "min.insync.replicas is 2", "min.insync.replicas = 1")
+		stop := b.tf.Plan(r, config).Diagnostics.Stop(t, "outage:"+topic)
+		stop.Expect(t, summary, topic, "partition 0 has 1 replica", "min.insync.replicas is 2", "min.insync.replicas = 1")
 		if said := b.tf.Plan(r, config.With("skip_checks", []string{"min_insync_replicas"})).Diagnostics; strings.Contains(said.String(), summary) {
 			t.Errorf("It is skipped:\n%s", said)
 		}
 	}
-	b.tf.Apply(r, more.With("wait_for_completion", false))
+	b.tf.Accepting("outage:"+topic).Apply(r, more.With("wait_for_completion", false))
 	b.waitFor("the leader to reject producers during the copy", func() error {
 		if err := b.produceOnce(topic); !errors.Is(err, kerr.NotEnoughReplicas) {
 			return errors.Join(errors.New("it does not lack replicas"), err)
@@ -169,9 +168,10 @@ func TestCheckInternalTopic(t *testing.T) {
 	before := listsOf(t, r.State()["assignment"])
 	b.tf.Empty(r, explicit(topic, before))
 	b.adoptedAsItIs(topic, before)
+	b.tf.Provider["accept_risks"] = []string{"key_order:" + topic, "outage:" + topic}
 	b.rejectedUnlessSkipped(r, values{"topic": topic, "partitions": len(before) + 1}, "internal_topic", "", "internal Kafka topic")
 
-	b.tf.Provider["fail_on_risks"] = []string{"outage"}
+	b.tf.Provider["accept_risks"] = []string{"key_order:" + topic}
 	b.growthIsAnOutage(r, topic, before)
 
 	turned := slices.Clone(before)

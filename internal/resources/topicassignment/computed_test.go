@@ -34,6 +34,8 @@ func TestImportedTopicGrowsAsPlanned(t *testing.T) {
 	r := b.imported(topic)
 	inState(t, r, lists{{1}, {2}, {1}}, false)
 	config := computed(topic, 12, 3)
+	b.tf.Plan(r, config).Diagnostics.Stop(t, "key_order:"+topic)
+	b.tf = b.tf.Accepting("key_order:" + topic)
 	p := b.tf.Plan(r, config)
 	p.Diagnostics.NoErrors(t)
 	if p.Action != acctest.Update {

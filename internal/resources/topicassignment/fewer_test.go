@@ -33,7 +33,6 @@ func TestRevertKeepsTheCompleteReplicas(t *testing.T) {
 func TestFewerReplicasSayWhatIsDeleted(t *testing.T) {
 	t.Parallel()
 	b := newBench(t)
-	b.tf.Provider["fail_on_risks"] = []string{"outage"}
 	topic := b.topic(lists{{1, 2, 3}, {2, 3, 1}})
 	r := b.imported(topic)
 	b.tf.Plan(r, computed(topic, 2, 1)).Diagnostics.NoErrors(t) // it has no records

@@ -160,6 +160,7 @@ func TestNewPartitionsWaitForReassignments(t *testing.T) {
 	r := b.imported(topic)
 	b.tf.Apply(r, explicit(topic, lists{{1, 3}}).With("wait_for_completion", false))
 	want := lists{{1, 3}, {4, 2}}
+	b.tf = b.tf.Accepting("key_order:" + topic)
 	p := b.tf.Plan(r, explicit(topic, want))
 	p.Diagnostics.NoErrors(t)
 	b.rec.Reset()

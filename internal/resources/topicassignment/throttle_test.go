@@ -164,7 +164,8 @@ func TestFailedApplyKeepsThrottleNotes(t *testing.T) {
 	want := lists{{2, 3}}
 	b.interrupted(b.tf.Plan(r, explicit(topic, want)), topic, 0)
 	grows := explicit(topic, append(want, []int32{2, 1})).With("timeouts", values{"update": "2s"})
-	e := b.tf.ApplyPlan(b.tf.Plan(r, grows)).One(t)
+	accepting := b.tf.Accepting("key_order:" + topic)
+	e := accepting.ApplyPlan(accepting.Plan(r, grows)).One(t)
 	mentions(t, e, "Partitions [0] are still being moved")
 	b.throttledTo(50_000_000)
 	b.tf.ApplyPlan(b.tf.Plan(r, explicit(topic, want))).NoErrors(t)
@@ -294,7 +295,7 @@ func TestThrottleIsRemovedWithItsTopic(t *testing.T) {
 	b.cluster.Produce(t, topic, 1, 20_000_000)
 	b.tf.Apply(r, config.With("assignment", mapOf(lists{{1, 3}})))
 	b.showsLists(topic, "0:1,0:2", "0:3")
-	b.tf.Destroy(r).OneWarning(t).Expect(t, "Risk: data_loss:"+topic)
+	b.tf.Accepting("data_loss:"+topic).Destroy(r).OneWarning(t).Expect(t, "Risk: data_loss:"+topic)
 	b.untouched()
 }
 

@@ -94,6 +94,7 @@ func (b bench) keepsNoLostReplica() {
 	t.Logf("In sync after the failure: %v", b.describe(topic).Partitions[0].ISR)
 
 	only := computed(topic, 1, 1).With("placement", among(3))
+	b.tf = b.tf.Accepting("outage:" + topic) // of one replica
 	b.rejectedUnlessSkipped(r, only, "unhealthy_replica", "", dir, "2 healthy replicas to 0")
 
 	b.tf.Apply(r, computed(topic, 1, 2))
