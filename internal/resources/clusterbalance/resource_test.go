@@ -143,7 +143,6 @@ func TestCopyThatStopsProducersIsARisk(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, testbed.Shared(t))
 	topic := h.topic("a", 3, 1)
-	h.Provider["fail_on_risks"] = []string{"outage"}
 
 	// The risk comes up after the plan.
 	p := h.Plan(h.Resource(typeName), values{})
