@@ -11,6 +11,7 @@ set -euo pipefail
 # apply that has started throttled reassignments.
 record_resources() {
   (mkdir notes && cd notes && record_notes)
+  (mkdir imported && cd imported && record_imported)
 
   configure 1000000
   tool kafka-topics.sh --create --topic events --replica-assignment 1
@@ -59,6 +60,24 @@ END
   tool kafka-configs.sh --alter --user bob --add-config 'SCRAM-SHA-256=[iterations=8192,password=canary-other]'
   terraform apply -auto-approve -refresh-only
   cp terraform.tfstate "$release/notes.json"
+}
+
+# imported.json is the state after the import of a credential without its password.
+record_imported() {
+  configure 1000000
+  cat > main.tf << 'END'
+resource "kafka_user_scram_credential" "carol" {
+  username        = "carol"
+  scram_mechanism = "SCRAM-SHA-256"
+}
+import {
+  to = kafka_user_scram_credential.carol
+  id = "carol|SCRAM-SHA-256"
+}
+END
+  tool kafka-configs.sh --alter --user carol --add-config 'SCRAM-SHA-256=[iterations=4096,password=canary-other]'
+  terraform apply -auto-approve
+  cp terraform.tfstate "$release/imported.json"
 }
 
 # For internal/resources/clusterbalance/testdata: settled.json after the first apply and a refresh, and

@@ -15,26 +15,34 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
-// These tests read the private state that record_notes of tools/record-state.sh has recorded. It changes no attribute,
+// These tests read the private state that tools/record-state.sh has recorded. It changes no attribute,
 // so an empty plan does not show whether the provider still reads it.
+
+const scramCredential = "kafka_user_scram_credential"
 
 func TestReleasedStateRemembersAPasswordOfAnotherTool(t *testing.T) {
 	for _, release := range releasesWith(t, "notes.json") {
 		t.Run(release, func(t *testing.T) {
-			cluster, tf := fakeForNotes(t)
-			cluster.ControlKey(int16(kmsg.DescribeUserSCRAMCredentials), func(request kmsg.Request) (kmsg.Response, error, bool) {
-				if describe, ok := request.(*kmsg.DescribeUserSCRAMCredentialsRequest); ok && len(describe.Users) == 0 {
-					describe.Users = nil // Kafka takes an empty list for all users, and the fake only a null one
-				}
-				return nil, nil, false
-			})
-			const credential = "kafka_user_scram_credential"
+			tf := fakeForCredentials(t)
 			declared := acctest.Values{"username": "bob", "scram_mechanism": "SCRAM-SHA-256", "scram_iterations": 4096, "password": "canary-password"}
-			tf.Apply(tf.Resource(credential), declared.With("scram_iterations", 8192).With("password", "canary-other"))
+			tf.Apply(tf.Resource(scramCredential), declared.With("scram_iterations", 8192).With("password", "canary-other"))
 
 			tf.Provider["protected_principals"] = []string{"User:bob"}
-			r := tf.Open(credential, releasedFile(t, release, "notes.json"))
+			r := tf.Open(scramCredential, releasedFile(t, release, "notes.json"))
 			tf.Plan(r, declared).Diagnostics.Expect(t, "Risk: lockout:")
+		})
+	}
+}
+
+func TestReleasedStateRemembersTheImportOfACredential(t *testing.T) {
+	for _, release := range releasesWith(t, "imported.json") {
+		t.Run(release, func(t *testing.T) {
+			tf, declared := fakeForCredentials(t), acctest.Values{"username": "carol", "scram_mechanism": "SCRAM-SHA-256"}
+			tf.Apply(tf.Resource(scramCredential), declared.With("password", "canary-other"))
+
+			r := tf.Open(scramCredential, releasedFile(t, release, "imported.json"))
+			tf.Empty(r, declared)
+			tf.Plan(r, declared.With("password", "canary-password")).Diagnostics.Stop(t, "overwrite:credential/carol")
 		})
 	}
 }
@@ -80,6 +88,18 @@ func fakeForNotes(t *testing.T) (*kfake.Cluster, *acctest.Terraform) {
 	cluster := kfake.MustCluster(kfake.NumBrokers(1))
 	t.Cleanup(cluster.Close)
 	return cluster, acctest.New(t, acctest.Values{"bootstrap_servers": cluster.ListenAddrs()})
+}
+
+func fakeForCredentials(t *testing.T) *acctest.Terraform {
+	t.Helper()
+	cluster, tf := fakeForNotes(t)
+	cluster.ControlKey(int16(kmsg.DescribeUserSCRAMCredentials), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		if describe, ok := request.(*kmsg.DescribeUserSCRAMCredentialsRequest); ok && len(describe.Users) == 0 {
+			describe.Users = nil // Kafka takes an empty list for all users, and the fake only a null one
+		}
+		return nil, nil, false
+	})
+	return tf
 }
 
 // releasedReplacement returns the destroy of the replacement that a release has planned.
