@@ -118,7 +118,10 @@ func expectDeniedWriteStands(t *testing.T, typeName string, action acctest.Actio
 	t.Helper()
 	h, user := acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)
 	r, config := h.Resource(typeName), accessOf(user)[typeName]
-	defer func() { h.Destroy(h.Create(typeName, accessOf(user)[typeName])) }()
+	defer func() {
+		h.Provider["accept_risks"] = []string{"overwrite:credential/" + user} // Kafka has not got the deletion
+		h.Destroy(h.Create(typeName, accessOf(user)[typeName]))
+	}()
 	if action == acctest.Delete {
 		h.SetUp(r, config)
 		config = nil
@@ -208,7 +211,7 @@ func TestAccessMessagesEscapeNames(t *testing.T) {
 	defer h.Destroy(h.Create("kafka_user_scram_credential", credential))
 	defer h.Destroy(h.Create("kafka_quota", quota))
 
-	h.Plan(h.Resource("kafka_user_scram_credential"), credential).Diagnostics.OneWarning(t).
+	h.Plan(h.Resource("kafka_user_scram_credential"), credential).Diagnostics.One(t).
 		Expect(t, `$${x}\u001b\n|SCRAM-SHA-256"`)
 	h.Plan(h.Resource("kafka_quota"), quota.With("config", values{"consumer_byte_rate": 1000})).Diagnostics.OneWarning(t).
 		Expect(t, `${x}\x1b\n"`)

@@ -42,7 +42,7 @@ func TestConnections(t *testing.T) {
 	t.Run("proxy", h.connectsThroughProxies)
 	t.Run("credentials", h.managesCredentials)
 	t.Run("principal", h.knowsItsPrincipal)
-	t.Run("first ACL", h.warnsOfTheFirstACL)
+	t.Run("first ACL", h.stopsTheFirstACL)
 	t.Run("renewal", h.renewsTokens)
 	t.Run("renewal within an apply", h.renewsTokensWithinAnApply)
 	t.Run("errors", h.reportsErrors)

@@ -43,13 +43,14 @@ func (h *secured) knowsItsPrincipal(t *testing.T) {
 		tf := h.terraform(t, l.block.With("bootstrap_servers", h.Servers(t, listener)))
 		denial := accessOf(l.user)["kafka_acl"].With("resource_name", topic).With("acl_operation", "All").With("acl_permission_type", "Deny")
 
-		tf.Apply(tf.Resource("kafka_acl"), denial).Expect(t, "Risk: lockout:user/"+l.user)
+		tf.Plan(tf.Resource("kafka_acl"), denial).Diagnostics.Stop(t, "lockout:user/"+l.user)
+		tf.Accepting("lockout:user/"+l.user).Apply(tf.Resource("kafka_acl"), denial)
 		tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": topic}).Diagnostics.One(t).Expect(t, "TOPIC_AUTHORIZATION_FAILED")
 	}
 }
 
 // The brokers have allow.everyone.if.no.acl.found=true.
-func (h *secured) warnsOfTheFirstACL(t *testing.T) {
+func (h *secured) stopsTheFirstACL(t *testing.T) {
 	clearEnvironment(t)
 	tf := h.terraform(t, values{
 		"bootstrap_servers": h.Servers(t, listeners.SASL),
@@ -58,7 +59,7 @@ func (h *secured) warnsOfTheFirstACL(t *testing.T) {
 	topic, acl := h.UniqueTopic(t, 1, 1), accessOf("monitor")["kafka_acl"].With("acl_operation", "Describe")
 
 	tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", "Cluster").With("resource_name", "kafka-cluster")).
-		Diagnostics.OneWarning(t).Expect(t, "first ACL", "Risk: lockout:first-acl/cluster/kafka-cluster")
+		Diagnostics.Stop(t, "lockout:first-acl/cluster/kafka-cluster").Expect(t, "first ACL")
 	tf.Plan(tf.Resource("kafka_acl"), acl.With("resource_type", "Group")).Diagnostics.None(t)
 	tf.Plan(tf.Resource("kafka_acl"), acl).Diagnostics.OneWarning(t).Expect(t, `Topic "orders"`, "ACLs of its own")
 
@@ -74,7 +75,10 @@ func (h *secured) warnsOfTheFirstACL(t *testing.T) {
 	delete(tf.Provider, "fail_on_risks")
 
 	acl["resource_name"] = topic
-	tf.Apply(tf.Resource("kafka_acl"), acl).Expect(t, "Risk: lockout:first-acl/topic/"+topic)
+	tf.Plan(tf.Resource("kafka_acl"), acl).Diagnostics.OneWarning(t).Expect(t, "no sign of such users")
+	h.ProduceAged(t, topic, 0, 1, 0)
+	tf.Plan(tf.Resource("kafka_acl"), acl).Diagnostics.Stop(t, "lockout:first-acl/topic/"+topic)
+	tf.Accepting("lockout:first-acl/topic/"+topic).Apply(tf.Resource("kafka_acl"), acl)
 	tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": topic}).Diagnostics.One(t).Expect(t, "TOPIC_AUTHORIZATION_FAILED")
 	tf.Plan(tf.Resource("kafka_acl"), acl.With("acl_operation", "Read")).Diagnostics.None(t)
 }
@@ -96,10 +100,12 @@ func (h *secured) appliesTheACLsOfAPipeline(t *testing.T) {
 	w.Setenv("KAFKA_SASL_PASSWORD", listeners.Password)
 
 	// -target fixes orders that Terraform may also choose itself.
-	w.Run("plan").Succeeds().Says("First ACL on the cluster")
+	w.Run("plan").Exits(cli.Failed).Says("First ACL on the cluster")
+	w.AcceptRisks("lockout:first-acl/*")
 	w.Run("apply", "-auto-approve", "-target=kafka_acl.plan_cluster").Succeeds()
 	w.Run("apply", "-auto-approve").Succeeds()
 	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
+	w.AcceptRisks("lockout:user/"+listeners.User, "exposure:*")
 	w.Run("destroy", "-auto-approve", "-target=kafka_acl.apply_alter").Succeeds()
 	if left := w.State(); len(left) > 0 {
 		t.Errorf("These ACLs do not depend on Alter: %v", left)

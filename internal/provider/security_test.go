@@ -208,7 +208,7 @@ func TestUnknownSecuritySettingsAreNoError(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			clearEnvironment(t)
 			tf := acctest.New(t, block)
-			tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": "orders", "config": map[string]string{"retention.ms": "1"}}).Diagnostics.NoErrors(t)
+			tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": "orders", "config": map[string]string{"flush.ms": "1"}}).Diagnostics.NoErrors(t)
 		})
 	}
 }
