@@ -34,13 +34,18 @@ type Loss struct {
 type cause struct {
 	Effect
 	brokers []int32
-	// others names the other edits of the plan that the effect needs.
-	others string
+	// others names the other edits of the plan that the effect needs. requests also tells those of one level apart.
+	others, requests string
 	// partitions are those that move to the one broker, if the cause is a move. Otherwise it leaves out arrivals.
 	partitions []int32
 	arrivals   Arrivals
 	// resetOf is the object whose reset shortens the retention, if one does.
 	resetOf resetObject
+}
+
+// isLike reports whether one sentence can stand for both causes.
+func (c cause) isLike(other cause) bool {
+	return c.repeats(other.Effect) && c.others == other.others && c.resetOf == other.resetOf
 }
 
 // LossByDeletion returns the loss of a whole topic. reason says in full sentences why the plan deletes it.

@@ -15,9 +15,7 @@ func (c Inheritance) Loss() Loss {
 	loss := Loss{Topic: c.Topic, isTiered: configset.IsTrue(c.Own[remoteStorage]), whyUnknown: c.whyUnknown()}
 	for _, id := range c.brokerIDs() {
 		for _, found := range c.causesAt(id) {
-			i := slices.IndexFunc(loss.causes, func(o cause) bool {
-				return o.repeats(found.Effect) && o.others == found.others && o.resetOf == found.resetOf
-			})
+			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.isLike(found) })
 			if i < 0 {
 				i, loss.causes = len(loss.causes), append(loss.causes, found)
 			}
@@ -42,7 +40,7 @@ func (c Inheritance) causesAt(broker int32) []cause {
 	for edits, effect := range added(c, broker, judge, Effect.isWithin) {
 		causes = append(causes, cause{
 			Effect: effect, others: placesOf(edits[:len(edits)-1]), arrivals: c.Arrivals,
-			resetOf: c.resetBehind(effect, edits, judge),
+			requests: requestsOf(edits), resetOf: c.resetBehind(effect, edits, judge),
 		})
 	}
 	return causes

@@ -24,8 +24,11 @@ func (m Moved) Loss() Loss {
 				continue
 			}
 
-			found := cause{Effect: effect, brokers: []int32{r.To}, others: placesOf(withoutMove(edits))}
-			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.repeats(effect) && o.others == found.others && o.brokers[0] == r.To })
+			found := cause{
+				Effect: effect, brokers: []int32{r.To}, others: placesOf(withoutMove(edits)),
+				requests: requestsOf(edits), resetOf: r.resetBehind(effect, edits, judge),
+			}
+			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.isLike(found) && o.brokers[0] == r.To })
 			if i < 0 {
 				i, loss.causes = len(loss.causes), append(loss.causes, found)
 			}

@@ -34,8 +34,12 @@ func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit)
 		return resetObject{}
 	}
 
-	edits = slices.SortedFunc(slices.Values(edits), func(a, b Edit) int { return cmp.Compare(a.Level, b.Level) })
+	edits = slices.SortedStableFunc(slices.Values(edits), func(a, b Edit) int { return cmp.Compare(a.Level, b.Level) })
 	for i, e := range edits {
+		if slices.ContainsFunc(edits, func(other Edit) bool { return other.IsAt(e) && other.Request != e.Request }) {
+			continue // after the destroy of a rename, its create decides which configs stay
+		}
+
 		others := slices.Clone(edits)
 		others[i] = e.only(func(key string) bool { return e.sets(key) || slices.Contains(e.Reported, key) })
 		if len(others[i].Reset) < len(e.Reset) && !slices.ContainsFunc(judge(others), effect.isWithin) {
@@ -45,15 +49,23 @@ func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit)
 	return resetObject{}
 }
 
+// requestsOf returns a text that differs for each combination of edits.
+func requestsOf(edits []Edit) (requests string) {
+	for _, e := range edits {
+		requests += fmt.Sprint(e.Level, e.Request, " ")
+	}
+	return requests
+}
+
 // ResetsApart returns a loss for each combination of edits that has such a reset, if there are several combinations.
 // In another order, Terraform plans them with different resources, so the loss of one must not hide the reset of another.
 func (l Loss) ResetsApart() (parts []Loss) {
 	var judged []string
 	for _, c := range l.causes {
 		part := l
-		part.causes = slices.DeleteFunc(slices.Clone(l.causes), func(other cause) bool { return other.others != c.others })
-		if c.resetOf != (resetObject{}) && len(part.causes) < len(l.causes) && !slices.Contains(judged, c.others) {
-			parts, judged = append(parts, part), append(judged, c.others)
+		part.causes = slices.DeleteFunc(slices.Clone(l.causes), func(other cause) bool { return other.requests != c.requests })
+		if c.resetOf != (resetObject{}) && len(part.causes) < len(l.causes) && !slices.Contains(judged, c.requests) {
+			parts, judged = append(parts, part), append(judged, c.requests)
 		}
 	}
 	return parts
