@@ -105,6 +105,9 @@ func (h *secured) appliesTheACLsOfAPipeline(t *testing.T) {
 	w.Run("apply", "-auto-approve", "-target=kafka_acl.plan_cluster").Succeeds()
 	w.Run("apply", "-auto-approve").Succeeds()
 	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
+
+	w.AcceptRisks("lockout:user/" + listeners.User)
+	w.Run("plan", "-destroy").Exits(cli.Failed).Says("Risk: exposure:cluster/kafka-cluster")
 	w.AcceptRisks("lockout:user/"+listeners.User, "exposure:*")
 	w.Run("destroy", "-auto-approve", "-target=kafka_acl.apply_alter").Succeeds()
 	if left := w.State(); len(left) > 0 {

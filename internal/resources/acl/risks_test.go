@@ -153,6 +153,17 @@ func TestExposureThatCannotBeCheckedStopsNoPlan(t *testing.T) {
 		return &kmsg.ListOffsetsResponse{Version: request.GetVersion(), Topics: topics}, nil, true
 	})
 	f.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "did not check", "gives access to everyone")
+
+	t.Log("The cluster needs no offsets, but the default of the brokers.")
+	r = f.created(describing("Cluster", "kafka-cluster"))
+	f.cluster.ControlKey(int16(kmsg.DescribeConfigs), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		f.cluster.KeepControl()
+		denied := []kmsg.DescribeConfigsResponseResource{{
+			ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "0", ErrorCode: kerr.ClusterAuthorizationFailed.Code,
+		}}
+		return &kmsg.DescribeConfigsResponse{Version: request.GetVersion(), Resources: denied}, nil, true
+	})
+	f.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "gives access to everyone", "DESCRIBE_CONFIGS on Cluster")
 }
 
 func TestChangeOfAnACLReadsOnlyTheOffsetsOfItsTopics(t *testing.T) {
