@@ -21,9 +21,9 @@ const (
 	// Credentials are certificates, keystores, tokens, and the files of Kerberos and AWS. The bundle of all public
 	// CAs has about 200 KiB.
 	Credentials Limit = 16 << 20
-	// Terraform are states.
+	// Terraform is the limit for states.
 	Terraform Limit = 256 << 20
-	// Configuration are the files that are parsed as HCL, which takes about a hundred times their size in memory.
+	// Configuration is the limit for files that are parsed as HCL, which takes about a hundred times their size in memory.
 	Configuration Limit = 1 << 20
 )
 

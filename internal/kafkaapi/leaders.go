@@ -24,7 +24,7 @@ type silence struct {
 	at  time.Time
 }
 
-// NewLeaders returns Leaders that ask a silent broker again after this time.
+// NewLeaders returns Leaders that ask a silent broker again after this time. With 0, they remember nothing.
 func (c *Client) NewLeaders(askAgainAfter time.Duration) *Leaders {
 	return &Leaders{Client: c, askAgainAfter: askAgainAfter, silent: map[int32]silence{}}
 }

@@ -261,7 +261,7 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 	case f.isUnused(acl):
 		return f.futureTopics(acl, object)
 	case f.NeedsUsers(acl) && !f.HasUsers:
-		reason := cmp.Or(f.UsersNotRead, Reason{Text: "it found no sign of such users."})
+		reason := cmp.Or(f.UsersNotRead, Reason{Text: "it cannot see all clients, and has found no sign of such users."})
 		return []Finding{NotChecked(Lockout, object, question, reason.With(effect+hiddenDefault))}
 	case f.Unprotected == MaybeOpen:
 		return []Finding{Harm(Lockout, object, doubtful, effect+remedy+hiddenDefault)}

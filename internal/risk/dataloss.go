@@ -40,7 +40,7 @@ type cause struct {
 	partitions []int32
 	arrivals   Arrivals
 	// resetOf is the object whose reset shortens the retention, if one does.
-	resetOf resetObject
+	resetOf Configured
 }
 
 // isLike reports whether one sentence can stand for both causes.

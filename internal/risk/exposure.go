@@ -61,7 +61,7 @@ func (f ACLFacts) Exposures(removed ACL, topics []string, unread Reason, changes
 // exposure returns the risk for one resource. may completes "every user may then".
 func (f ACLFacts) exposure(object, title, may string, removed ACL, changes *ACLChanges) Finding {
 	detail := fmt.Sprintf("%s No other ACL applies to %s during the whole apply. With allow.everyone.if.no.acl.found=true, every user may then %s. "+
-		"To keep it closed, create the new ACL in an earlier apply, such as one that allows only Terraform's own principal. %s",
+		"To keep it closed, create the new ACL in an earlier apply. If no application needs one, allow only Terraform's own principal. %s",
 		describeCauses([]ACL{removed}, changes), title, may, renameAdvice)
 
 	if f.Unprotected == Open {

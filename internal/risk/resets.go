@@ -10,28 +10,23 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
-// resetObject is the topic, the broker or the cluster default whose configs an edit resets. The zero value is none.
-type resetObject struct {
-	// id is its name in accept_risks, and title that in a sentence.
-	id, title string
-}
-
-func (c Inheritance) objectOf(e Edit) resetObject {
+// objectOf returns the topic, the broker or the cluster default whose configs an edit changes.
+func (c Inheritance) objectOf(e Edit) Configured {
 	switch e.Level {
 	case TopicLevel:
-		return resetObject{c.Topic, fmt.Sprintf("topic %q", c.Topic)}
+		return Configured{c.Topic, fmt.Sprintf("topic %q", c.Topic)}
 	case BrokerLevel:
-		return resetObject{fmt.Sprint(ofBrokers, e.Broker), brokerName(e.Broker)}
+		return Configured{fmt.Sprint(ofBrokers, e.Broker), brokerName(e.Broker)}
 	default:
-		return resetObject{ofBrokers + "default", "the cluster default"}
+		return Configured{ofDefault, "the cluster default"}
 	}
 }
 
 // resetBehind returns the object without whose resets some edits would not shorten the retention that much. Of several,
 // it is the one next to the topic, so that the risk has the same ID in every order.
-func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit) []Effect) resetObject {
+func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit) []Effect) Configured {
 	if !(cause{Effect: effect}).isRetention() && effect.reach.by != bySize {
-		return resetObject{}
+		return Configured{}
 	}
 
 	edits = slices.SortedStableFunc(slices.Values(edits), func(a, b Edit) int { return cmp.Compare(a.Level, b.Level) })
@@ -46,7 +41,7 @@ func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit)
 			return c.objectOf(e)
 		}
 	}
-	return resetObject{}
+	return Configured{}
 }
 
 // requestsOf returns a text that differs for each combination of edits.
@@ -64,7 +59,7 @@ func (l Loss) ResetsApart() (parts []Loss) {
 	for _, c := range l.causes {
 		part := l
 		part.causes = slices.DeleteFunc(slices.Clone(l.causes), func(other cause) bool { return other.requests != c.requests })
-		if c.resetOf != (resetObject{}) && len(part.causes) < len(l.causes) && !slices.Contains(judged, c.requests) {
+		if c.resetOf != (Configured{}) && len(part.causes) < len(l.causes) && !slices.Contains(judged, c.requests) {
 			parts, judged = append(parts, part), append(judged, c.requests)
 		}
 	}
@@ -75,9 +70,9 @@ func (l Loss) ResetsApart() (parts []Loss) {
 // The user has written no such retention, so the plan does not show it. The risk takes the place of the note about the
 // cleanup policy.
 func (l Loss) withResets(records Records, notes []Finding) []Finding {
-	var objects []resetObject
+	var objects []Configured
 	for _, c := range l.causes {
-		if c.resetOf != (resetObject{}) && !c.hasUnknown && c.hasRecords(records) && !slices.Contains(objects, c.resetOf) {
+		if c.resetOf != (Configured{}) && !c.hasUnknown && c.hasRecords(records) && !slices.Contains(objects, c.resetOf) {
 			objects = append(objects, c.resetOf)
 		}
 	}
@@ -94,16 +89,17 @@ func (l Loss) withResets(records Records, notes []Finding) []Finding {
 
 // shorteningReset is a reset that shortens the retention of topics with records. causes are those of the first topic.
 type shorteningReset struct {
-	of     resetObject
+	of     Configured
 	topics []string
 	causes string
 }
 
 func (r shorteningReset) finding() Finding {
-	found := Harm(Overwrite, r.of.id, fmt.Sprintf("Reset of the configs of %s shortens a retention", r.of.title), fmt.Sprintf(
+	found := Harm(Overwrite, r.of.Object, fmt.Sprintf("Reset of the configs of %s shortens a retention", r.of.Title), fmt.Sprintf(
 		"For topic %q, %s\nKafka deletes no record now, but it will delete the stored records of %s when they reach the inherited limit.\n\n"+
-			"To keep them, declare the present value in config for only this instance, or raise the inherited value in an earlier apply. "+
-			`If you destroy the resource, first apply on_destroy = "keep" to it. If you only renamed it, add a moved block.`,
+			"To keep them, declare the present value in config, for only this instance of the resource that resets it. "+
+			"Or raise the inherited value in an earlier apply. "+
+			`If you destroy a config resource, first apply on_destroy = "keep" to it. If you only renamed it, add a moved block.`,
 		r.topics[0], r.causes, display.TopicList(r.topics)))
 	found.reset = &r
 	return found

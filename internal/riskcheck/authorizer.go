@@ -72,18 +72,18 @@ func (f *Facts) resourceNames(ctx context.Context) map[string][]string {
 		existing["Topic"] = topics.names
 	}
 
-	if _, reason := f.Groups(ctx); !reason.IsSet() {
-		existing["Group"] = f.groupNames(ctx)
+	if names, reason := f.groupNames(ctx); !reason.IsSet() {
+		existing["Group"] = names
 	}
 	return existing
 }
 
-func (f *Facts) groupNames(ctx context.Context) (names []string) {
-	groups, _ := f.Groups(ctx)
+func (f *Facts) groupNames(ctx context.Context) (names []string, reason risk.Reason) {
+	groups, reason := f.Groups(ctx)
 	for _, group := range groups {
 		names = append(names, group.Name)
 	}
-	return names
+	return names, reason
 }
 
 // hasUsers reports whether a first ACL closes a topic that has had records, or a group or a transactional ID that
@@ -95,8 +95,8 @@ func (f *Facts) hasUsers(ctx context.Context, facts risk.ACLFacts, acl risk.ACL)
 		used, reason := f.withPastRecords(ctx, facts.ClosedBy(acl, topics.names))
 		return len(used) > 0, cmp.Or(topics.notRead, reason)
 	case "Group":
-		_, reason := f.Groups(ctx)
-		return len(facts.ClosedBy(acl, f.groupNames(ctx))) > 0, reason
+		names, reason := f.groupNames(ctx)
+		return len(facts.ClosedBy(acl, names)) > 0, reason
 	case "TransactionalID":
 		listed := f.listedTransactions(ctx)
 		ids := slices.Concat(slices.Collect(maps.Values(listed.byCoordinator))...)

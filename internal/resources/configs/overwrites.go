@@ -50,10 +50,8 @@ func (o *operation) overwritesOfCreate(change configset.Change, undeclared []con
 	}
 
 	reset := o.undeclaredReset(undeclared, lines)
-	if o.Entity.Type == kafkaapi.EntityTopic && o.Run.Plan().Topics.Creates(o.Entity.Name) {
-		reset = reset.WithoutRisk() // they belong to a topic that the plan replaces
-	}
-	if !slices.ContainsFunc(undeclared, func(entry configset.Entry) bool { return !isProbe(entry.Name) }) {
+	isOfReplacedTopic := o.Entity.Type == kafkaapi.EntityTopic && o.Run.Plan().Topics.Creates(o.Entity.Name)
+	if isOfReplacedTopic || !slices.ContainsFunc(undeclared, func(entry configset.Entry) bool { return !isProbe(entry.Name) }) {
 		reset = reset.WithoutRisk()
 	}
 	return append(findings, reset)
@@ -72,7 +70,7 @@ func (o *operation) reportOverwrites(change configset.Change) {
 }
 
 // overwritesOfUpdate returns the findings about the values that an update loses without a sign in its diff. It does not
-// guess at unknown values, because the apply calls it again.
+// guess at unknown values, because the apply calls it again. It sets reported, so call it before the other risk checks.
 func (o *operation) overwritesOfUpdate(change configset.Change) []risk.Finding {
 	resets := o.knownResets(change)
 	undeclared, listed := without(resets, o.remembered.Declared), o.matchedByEntry(resets)
