@@ -87,7 +87,11 @@ func (w *Walk) planReplacement(p *Plan) {
 	said := p.Diagnostics
 	w.plan(p, tftypes.NewValue(p.before.Type(), nil), w.config(p.resource.Type, p.config))
 	p.Diagnostics = slices.Concat(said, p.Diagnostics[len(said):].Errors())
+
 	p.Action = Replace
+	if len(p.Diagnostics.Errors()) > 0 {
+		p.Action = ""
+	}
 }
 
 // plan calls the provider and makes the checks of core. It returns the attributes that require a
