@@ -246,6 +246,7 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 		"an ACL for it. That includes Terraform itself and the brokers.", s)
 	remedy := " Its present users lose their access unless they get ACLs at the same time."
 	summary, doubtful := fmt.Sprintf("First ACL on %q locks out its users", s.object()), "First ACL on a resource may lock out its users"
+	noSign := Reason{Text: "it cannot see all clients, and has found no sign of such users."}
 	if s.covers(clusterScope) { // Terraform shows only one of several warnings with the same summary
 		remedy, doubtful = firstClusterACLRemedy, "First ACL on the cluster may lock out its users"
 	}
@@ -260,11 +261,12 @@ func (f ACLFacts) firstACL(acl ACL) []Finding {
 		return []Finding{NotChecked(Lockout, object, question, f.Reason)}
 	case f.isUnused(acl):
 		return f.futureTopics(acl, object)
-	case f.NeedsUsers(acl) && !f.HasUsers:
-		reason := cmp.Or(f.UsersNotRead, Reason{Text: "it cannot see all clients, and has found no sign of such users."})
-		return []Finding{NotChecked(Lockout, object, question, reason.With(effect+hiddenDefault))}
+	case f.Unprotected == MaybeOpen && f.NeedsUsers(acl) && !f.HasUsers:
+		return []Finding{NotChecked(Lockout, object, question, cmp.Or(f.UsersNotRead, noSign).With(effect+hiddenDefault))}
 	case f.Unprotected == MaybeOpen:
 		return []Finding{Harm(Lockout, object, doubtful, effect+remedy+hiddenDefault)}
+	case f.NeedsUsers(acl) && !f.HasUsers && !f.UsersNotRead.IsSet():
+		return []Finding{NotChecked(Lockout, object, question, noSign.With(effect))}
 	default:
 		return []Finding{Harm(Lockout, object, summary, effect+remedy)}
 	}
@@ -277,10 +279,12 @@ func (f ACLFacts) mayClose(acl ACL) bool {
 }
 
 // NeedsUsers reports whether the rules for a new ACL need HasUsers. If brokers hide their default, the cluster may be
-// closed, so a first ACL is a risk only where it can cut someone off. The cluster itself always has users.
+// closed, so a first ACL is a risk only where it can cut someone off. The cluster itself always has users. On an open
+// cluster, only transactional IDs need it, because Existing lacks them.
 func (f ACLFacts) NeedsUsers(acl ACL) bool {
 	s := acl.scope()
-	return f.Unprotected == MaybeOpen && s.isKnown() && !s.covers(clusterScope) && f.mayClose(acl) && !f.isUnused(acl)
+	decides := f.Unprotected == MaybeOpen || f.Unprotected == Open && acl.ResourceType == "TransactionalID"
+	return decides && s.isKnown() && !s.covers(clusterScope) && f.mayClose(acl) && !f.isUnused(acl)
 }
 
 // ClosedBy returns those of the named resources for which a new ACL is the first one.

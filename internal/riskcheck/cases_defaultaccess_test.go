@@ -8,6 +8,7 @@ import "github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 func inDoubt() given { return given{filesHave(allowEveryone+"=", superUsers+"=")} }
 
 func doubtfulFirstACLCases() cases {
+	open := given{brokerHas(1, allowEveryone+"=true")}
 	const onOrders = "Allow app Read Topic orders"
 	used := topic("orders", "", records(1, day))
 	noSign := func(object string) want {
@@ -24,6 +25,10 @@ func doubtfulFirstACLCases() cases {
 			},
 			"in doubt, a group that exists": {
 				given: inDoubt().and(groups(consumer("app").stopped())), change: addACL("Allow app Read Group app"), want: want{harm("lockout:first-acl/group/app")},
+			},
+			"open, a transactional ID that exists": {
+				given: open.and(transaction("app", day, false)), change: addACL("Allow app Write TransactionalID app"),
+				want: want{harm("lockout:first-acl/transactionalid/app", "locks out")},
 			},
 			"in doubt, a transactional ID that exists": {
 				given: inDoubt().and(transaction("app", day, false)), change: addACL("Allow app Write TransactionalID app"),
@@ -42,6 +47,10 @@ func doubtfulFirstACLCases() cases {
 			"in doubt, the topic with records has an ACL": {
 				given:  inDoubt().and(topic("order-log", ""), used, acls(onOrders)),
 				change: addACL("Allow app Read Topic ord*"), want: noSign("topic/ord"),
+			},
+			"open, another transactional ID": {
+				given: open.and(transaction("other", day, false)), change: addACL("Allow app Write TransactionalID app"),
+				want: want{unchecked("lockout:first-acl/transactionalid/app", "no sign").without("hide")},
 			},
 			"in doubt, another transactional ID": {
 				given: inDoubt().and(transaction("other", day, false)), change: addACL("Allow app Write TransactionalID app"), want: noSign("transactionalid/app"),
