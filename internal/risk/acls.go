@@ -24,6 +24,8 @@ type ACLFacts struct {
 	UsersNotRead Reason
 	// Policy has the accepted risks.
 	Policy Policy
+	// InApply says that the facts are those right before a write.
+	InApply bool
 }
 
 // usedOperations are the operations that the provider uses, by resource type.
@@ -279,11 +281,14 @@ func (f ACLFacts) mayClose(acl ACL) bool {
 }
 
 // NeedsUsers reports whether the rules for a new ACL need HasUsers. If brokers hide their default, the cluster may be
-// closed, so a first ACL is a risk only where it can cut someone off. The cluster itself always has users. On an open
-// cluster, only transactional IDs need it, because Existing lacks them.
+// closed, so a first ACL is a risk only where it can cut someone off. The cluster itself always has users.
+//
+// On an open cluster, transactional IDs need it, because Existing lacks them. So do topics in an apply, because another
+// provider block may just have created them.
 func (f ACLFacts) NeedsUsers(acl ACL) bool {
 	s := acl.scope()
-	decides := f.Unprotected == MaybeOpen || f.Unprotected == Open && acl.ResourceType == "TransactionalID"
+	mayBeUnused := acl.ResourceType == "TransactionalID" || acl.ResourceType == "Topic" && f.InApply
+	decides := f.Unprotected == MaybeOpen || f.Unprotected == Open && mayBeUnused
 	return decides && s.isKnown() && !s.covers(clusterScope) && f.mayClose(acl) && !f.isUnused(acl)
 }
 

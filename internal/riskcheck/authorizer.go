@@ -57,7 +57,7 @@ func (f *Facts) ACLsWithDefault(ctx context.Context) risk.ACLFacts {
 			return risk.ACLFacts{Authorizer: authorizer, Unprotected: risk.Unreadable, Reason: notRead(err)}
 		}
 
-		facts := risk.ACLFacts{Authorizer: authorizer, Unprotected: unprotected, Policy: f.settings.Policy}
+		facts := risk.ACLFacts{Authorizer: authorizer, Unprotected: unprotected, Policy: f.settings.Policy, InApply: f.settings.IsApply}
 		if unprotected != risk.Closed {
 			facts.Existing = f.resourceNames(ctx)
 		}

@@ -9,6 +9,7 @@ func inDoubt() given { return given{filesHave(allowEveryone+"=", superUsers+"=")
 
 func doubtfulFirstACLCases() cases {
 	open := given{brokerHas(1, allowEveryone+"=true")}
+	inApply := func(c *fakeCluster) { c.settings.IsApply = true }
 	const onOrders = "Allow app Read Topic orders"
 	used := topic("orders", "", records(1, day))
 	noSign := func(object string) want {
@@ -25,6 +26,9 @@ func doubtfulFirstACLCases() cases {
 			},
 			"in doubt, a group that exists": {
 				given: inDoubt().and(groups(consumer("app").stopped())), change: addACL("Allow app Read Group app"), want: want{harm("lockout:first-acl/group/app")},
+			},
+			"open, an apply finds a topic with records": {
+				given: open.and(used, inApply), change: addACL(onOrders), want: want{harm("lockout:first-acl/topic/orders", "locks out")},
 			},
 			"open, a transactional ID that exists": {
 				given: open.and(transaction("app", day, false)), change: addACL("Allow app Write TransactionalID app"),
@@ -47,6 +51,9 @@ func doubtfulFirstACLCases() cases {
 			"in doubt, the topic with records has an ACL": {
 				given:  inDoubt().and(topic("order-log", ""), used, acls(onOrders)),
 				change: addACL("Allow app Read Topic ord*"), want: noSign("topic/ord"),
+			},
+			"open, an apply finds a topic that has had no records": {
+				given: open.and(topic("orders", ""), inApply), change: addACL(onOrders), want: noSign("topic/orders"),
 			},
 			"open, another transactional ID": {
 				given: open.and(transaction("other", day, false)), change: addACL("Allow app Write TransactionalID app"),
