@@ -19,9 +19,10 @@ func TestBrokerGetsNoInvalidChangeBesideASecret(t *testing.T) {
 			expectOwnChecks := func(r *acctest.Resource, base values) {
 				t.Helper()
 				for key, c := range map[string]struct{ value, says string }{
-					"log.dirs":            {"/elsewhere", "cannot be updated dynamically"},
-					"log.retention.bytes": {"abc", "must be a whole number"},
-					"num.io.threads":      {"9", "from 4 to any of 2 to 8"},
+					"log.dirs":             {"/elsewhere", "cannot be updated dynamically"},
+					"log.retention.bytes":  {"abc", "must be a whole number"},
+					"num.io.threads":       {"9", "from 4 to any of 2 to 8"},
+					"num.replica.fetchers": {"0", "from 1 to any of 1 to 2"},
 				} {
 					h.Plan(r, base.With("config", configs{key: c.value})).Diagnostics.One(t).Expect(t, ownCheck+entity.String(), key, c.says)
 				}
@@ -36,6 +37,11 @@ func TestBrokerGetsNoInvalidChangeBesideASecret(t *testing.T) {
 			t.Log("It has the secret of another tool.")
 			h.SetUp(r, config)
 			expectOwnChecks(h.Resource(typeName), declare(entity, nil).With("unmanaged_keys", []string{pluginSecret}))
+
+			t.Log("A stop for a risk hides no problem.")
+			undeclared := h.Plan(h.Resource(typeName), declare(entity, configs{"num.io.threads": "9"}))
+			undeclared.Diagnostics.Errors().Expect(t, "Risk: overwrite:"+objectOf(entity), ownCheck)
+			h.ExpectNoWrites()
 
 			t.Log("The change loses the secret.")
 			for _, lost := range []values{{pluginSecret: nil}, {pluginSecret: ""}} {

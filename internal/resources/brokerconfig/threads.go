@@ -46,7 +46,7 @@ func stepOf(from, to string) step {
 	return step{x, y}
 }
 
-func (s step) isTooLarge() bool { return s.to < s.from/2 || s.to > 2*s.from }
+func (s step) isTooLarge() bool { return s != step{} && (s.to < max(1, s.from/2) || s.to > 2*s.from) }
 
 // allowed returns the counts that Kafka accepts in place of to: "4 to 16".
 func (s step) allowed() string { return fmt.Sprintf("%d to %d", max(1, s.from/2), 2*s.from) }
@@ -86,7 +86,12 @@ func (b plannedBroker) threadStep(key string) step {
 	}
 
 	running, _ := kafkaapi.FindConfig(b.Configs, key) // it differs from a stored count that the broker has rejected
-	return stepOf(cmp.Or(running.Value, was), will)
+	from, _ := configset.Integer(cmp.Or(running.Value, was))
+	to, isNumber := configset.Integer(will)
+	if from <= 0 || !isNumber {
+		return step{}
+	}
+	return step{from, to}
 }
 
 // Hint names the thread counts that the broker would accept instead of a rejected one, or the config in milliseconds

@@ -75,14 +75,16 @@ func (o *operation) mayLogSecrets(ctx context.Context, planned Planned) bool {
 	if o.Entity.Type != kafkaapi.EntityBroker || !o.Run.ValidatesPlanOf(o.Entity) {
 		return false
 	}
-	if o.diags.HasError() { // a change that loses a secret, which brokers often reject
-		return true
-	}
 
 	isHidden := func(c kafkaapi.Config) bool { return c.Sensitive && o.Entity.Own(c) }
-	hasSecrets := len(planned.Secrets) > 0 || slices.ContainsFunc(o.describe(ctx).Configs, isHidden)
-	if !hasSecrets || !o.Run.Kafka.Abilities().RejectsLikeKafka {
+	hasSecrets := len(o.Config.sensitiveNames())+len(o.prior.SensitiveKeys) > 0 || slices.ContainsFunc(o.describe(ctx).Configs, isHidden)
+	if !hasSecrets {
 		return false
+	}
+
+	stops := o.diags.HasError() // brokers often reject a change that loses a secret
+	if !o.Run.Kafka.Abilities().RejectsLikeKafka {
+		return stops
 	}
 
 	problems, _ := o.findProblems(ctx, planned.Change.Set)
@@ -90,7 +92,7 @@ func (o *operation) mayLogSecrets(ctx context.Context, planned Planned) bool {
 	for _, problem := range problems {
 		o.reportProblem(ctx, problem)
 	}
-	return len(problems) > 0
+	return stops || len(problems) > 0
 }
 
 // findProblems returns the configs that contradict the descriptions of brokers, and the words for its checks.
