@@ -76,8 +76,8 @@ func (r *Resource) checkFirstPassword(ctx context.Context, config, plan, state m
 	return append(diags, r.Run.Report(finding)...)
 }
 
-// overwrite returns the risk of a lost password. It is a note if the checks for a lockout know more: they have found
-// that loss, or Terraform logs in with the declared password.
+// overwrite returns the risk of a lost password. It is a note in an apply, and if the checks for a lockout know more: they
+// have found that loss, or Terraform logs in with the declared password.
 func (r *Resource) overwrite(config, plan model, summary, detail string) risk.Finding {
 	credential := plan.credential()
 	isJudged := slices.Contains(r.Run.ProtectedPrincipals, "User:"+credential.User)
@@ -85,7 +85,7 @@ func (r *Resource) overwrite(config, plan model, summary, detail string) risk.Fi
 		isJudged = r.ownChange(config, plan, model{}).Change != risk.UnknownPassword
 	}
 
-	if isJudged && r.Run.Kafka != nil {
+	if r.Run.Kafka != nil && (isJudged || !r.Run.ChecksRisks()) {
 		return risk.Note(summary, detail)
 	}
 	return risk.Harm(risk.Overwrite, "credential/"+credential.User, summary, detail)
