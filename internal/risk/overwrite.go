@@ -12,8 +12,8 @@ import (
 // CannotReadBack is the sentence for the reset of a value that brokers hide.
 const CannotReadBack = "A hidden value cannot be read back, so you can restore it only from your own copy."
 
-// destroyPlansFirst is for a job that destroys a stack, and lacks the variable of a secret.
-const destroyPlansFirst = " A destroy first plans the configuration. To skip that plan, run terraform destroy -refresh=false."
+// DestroyPlansFirst is for the stop of an update that a job gets which only destroys a stack.
+const DestroyPlansFirst = " A destroy first plans the configuration. To skip that plan, run terraform destroy -refresh=false."
 
 // Configured is a topic, a broker, the cluster default, a group or a subscription. Its methods return the risks of
 // losing values that the user has not given up.
@@ -47,7 +47,7 @@ func (c Configured) ResetSecrets(keys []string, remedy string) Finding {
 // NullSecrets is ResetSecrets for elements that are null.
 func (c Configured) NullSecrets(keys []string) Finding {
 	return c.ResetSecrets(keys, "Their values are null, which an unset variable can cause. To keep them, set their values in both "+
-		"the plan and the apply. To give up a secret, remove its line."+destroyPlansFirst)
+		"the plan and the apply. To give up a secret, remove its line."+DestroyPlansFirst)
 }
 
 // EmptySecrets returns the risk of writing an empty text to sensitive configs.
@@ -55,5 +55,5 @@ func (c Configured) EmptySecrets(keys []string) Finding {
 	return Harm(Overwrite, c.Object, fmt.Sprintf("Secrets of %s will be empty", c.Title),
 		fmt.Sprintf(`The apply writes "" to these sensitive configs: %s. An unset variable of a CI job can cause that. `+
 			"If you do not intend it, set their values in both the plan and the apply. "+
-			"To correct a write-only value after the apply, also change sensitive_config_wo_version.%s", display.AllNames(keys), destroyPlansFirst))
+			"To correct a write-only value after the apply, also change sensitive_config_wo_version.%s", display.AllNames(keys), DestroyPlansFirst))
 }

@@ -95,12 +95,16 @@ type shorteningReset struct {
 }
 
 func (r shorteningReset) finding() Finding {
+	orRaise := " Or raise the inherited value in an earlier apply."
+	if r.of.Object == ofDefault { // it inherits from server.properties
+		orRaise = " Or give these topics their own value in an earlier apply."
+	}
+
 	found := Harm(Overwrite, r.of.Object, fmt.Sprintf("Reset of the configs of %s shortens a retention", r.of.Title), fmt.Sprintf(
 		"For topic %q, %s\nKafka deletes no record now, but it will delete the stored records of %s when they reach the inherited limit.\n\n"+
-			"To keep them, declare the present value in config, for only this instance of the resource that resets it. "+
-			"Or raise the inherited value in an earlier apply. "+
+			"To keep them, declare the present value in config, for only this instance of the resource that resets it.%s "+
 			`If you destroy a config resource, first apply on_destroy = "keep" to it. If you only renamed it, add a moved block.`,
-		r.topics[0], r.causes, display.TopicList(r.topics)))
+		r.topics[0], r.causes, display.TopicList(r.topics), orRaise))
 	found.reset = &r
 	return found
 }

@@ -110,7 +110,7 @@ func (r *Run) howToAccept(f risk.Finding) string {
 		sentences = append(sentences, fmt.Sprintf("The provider is configured to stop if it cannot check the risk %s.", f.Risk))
 	}
 
-	remedy := fmt.Sprintf(`To make the change anyway, add %s to %s The apply needs the entry too. An entry can be a pattern, such as "*:dev-*".`,
+	remedy := fmt.Sprintf(`To make the change anyway, add %s to %s The apply also needs the entry. An entry can be a pattern, such as "*:dev-*".`,
 		diagnostics.QuoteHCL(r.Risks.Proposal(f)), place)
 	return strings.Join(append(sentences, remedy), " ")
 }

@@ -36,7 +36,7 @@ func TestRisksFailUnlessTheApplyIsCertain(t *testing.T) {
 
 func TestReportNamesTheEntriesOfAcceptRisks(t *testing.T) {
 	const remedy = `To make the change anyway, add "outage:orders@2027-02-08" to accept_risks or KAFKA_ACCEPT_RISKS. ` +
-		`The apply needs the entry too. An entry can be a pattern, such as "*:dev-*".` + "\n\n"
+		`The apply also needs the entry. An entry can be a pattern, such as "*:dev-*".` + "\n\n"
 	now := time.Date(2027, 1, 31, 20, 0, 0, 0, time.FixedZone("New York", -5*3600))
 
 	for entry, want := range map[string]string{

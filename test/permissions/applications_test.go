@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -121,7 +122,7 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 
 	retired := a.Walk()
 	retired.Refresh(onTopic).None(t)
-	both := append(retired.Plan(onTopic, nil).Diagnostics, retired.Plan(onGroup, nil).Diagnostics...)
+	both := slices.Concat(retired.Plan(onTopic, nil).Diagnostics, retired.Plan(onGroup, nil).Diagnostics)
 	both.Stop(t, id)
 	both.Warnings().None(t)
 

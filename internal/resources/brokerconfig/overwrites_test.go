@@ -102,7 +102,7 @@ func TestUpdateThatLosesAValueStops(t *testing.T) {
 	writeOnly := values{"sensitive_config": nil, "sensitive_config_wo": configs{pluginSecret: topSecret}, "sensitive_config_wo_version": 1}
 
 	for name, c := range map[string]secretUpdate{
-		"undeclared secret": {values{"sensitive_config": nil}, nil, "cannot be read back", withoutSecret},
+		"undeclared secret": {values{"sensitive_config": nil}, nil, "your own copy. A destroy first plans", withoutSecret},
 		"null secret":       {nil, values{"sensitive_config": values{pluginSecret: nil}}, forDestroys, withoutSecret},
 		"empty secret":      {nil, values{"sensitive_config": configs{pluginSecret: ""}}, forDestroys, empty},
 		"null write-only":   {writeOnly, values{"sensitive_config_wo": values{pluginSecret: nil}}, forDestroys, withoutSecret},

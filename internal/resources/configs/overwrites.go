@@ -152,6 +152,9 @@ func (o *operation) undeclaredReset(undeclared []configset.Entry, lines []string
 	var more string
 	if slices.ContainsFunc(undeclared, func(entry configset.Entry) bool { return entry.Hidden }) {
 		more = " " + risk.CannotReadBack
+		if o.doing == updating {
+			more += risk.DestroyPlansFirst
+		}
 	}
 	if slices.ContainsFunc(undeclared, func(entry configset.Entry) bool { return o.Run.IgnoredUnmanagedKeys.Match(entry.Name) }) {
 		more += "\n\nThe provider block sets unmanaged_keys, so KAFKA_UNMANAGED_KEYS is ignored."

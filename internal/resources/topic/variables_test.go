@@ -60,7 +60,7 @@ func TestRiskOffersTheVariableOnlyIfItCanWork(t *testing.T) {
 			accepted := tf.Accepting("unread_data_loss:orders").Plan(tf.Resource("kafka_topic_config"), shorter)
 
 			plan := tf.Plan(tf.Resource("kafka_topic_config"), shorter)
-			expectOffer(t, plan.Diagnostics, "KAFKA_ACCEPT_RISKS", offers[form.hidesVariable]+" The apply needs the entry too.")
+			expectOffer(t, plan.Diagnostics, "KAFKA_ACCEPT_RISKS", offers[form.hidesVariable]+" The apply also needs the entry.")
 			expectOffer(t, tf.ApplyPlan(accepted), "KAFKA_ACCEPT_RISKS", offers[form.hidesVariable])
 
 			t.Setenv("KAFKA_ACCEPT_RISKS", "unread_data_loss:orders")

@@ -13,7 +13,7 @@ const (
 	shortened         = `Reset of the configs of topic "orders" shortens a retention`
 )
 
-// setOutside sets configs of the topic, as another tool does.
+// setOutside sets configs of the topic like another tool.
 func (c *fakeCluster) setOutside(config configs) {
 	c.t.Helper()
 	c.tf.Apply(c.tf.Resource(typeName), leaving("*").With("config", config))

@@ -69,7 +69,7 @@ var ConfluentCloud = Profile{"Confluent Cloud", []behavior{
 	{deniesLogDirs, "https://github.com/kafbat/kafka-ui/issues/1809"},
 }}
 
-// EventHubs imitates Azure Event Hubs. No source confirms that it creates and changes topics, as the imitation does.
+// EventHubs imitates Azure Event Hubs. No source confirms that it creates and changes topics like the imitation.
 var EventHubs = Profile{"Event Hubs", []behavior{
 	{hidesReplicas, "https://github.com/tchiotludo/akhq/pull/1388"},
 	{showsOneBroker, "https://github.com/confluentinc/librdkafka/issues/2755"},
