@@ -3,10 +3,14 @@
 package testbed
 
 import (
+	"context"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // One cluster like production serves several tests, because each fault can be repaired.
@@ -22,10 +26,13 @@ func TestProductionCluster(t *testing.T) {
 			t.Run("failed directory", func(t *testing.T) { checkFailedLogDir(t, c, topic) })
 			t.Run("out of sync", func(t *testing.T) { checkHeldOutOfSync(t, c, topic) })
 
-			snapshots, _ := filepath.Glob(filepath.Join(dataDir(c.dir, 1), "metadata", "*", "*.checkpoint"))
-			if len(snapshots) == 0 {
-				t.Error("broker 1 has no snapshot in its metadata directory")
-			}
+			// A fast machine gets here before the first snapshot is due.
+			c.EachBroker(t, "a snapshot", func(context.Context, *kgo.Broker) error {
+				if snapshots, _ := filepath.Glob(filepath.Join(dataDir(c.dir, 1), "metadata", "*", "*.checkpoint")); len(snapshots) == 0 {
+					return errors.New("broker 1 has no snapshot in its metadata directory")
+				}
+				return nil
+			})
 		})
 	}
 }
