@@ -13,7 +13,7 @@ import (
 const CannotReadBack = "A hidden value cannot be read back, so you can restore it only from your own copy."
 
 // DestroyPlansFirst is for the stop of an update that a job gets which only destroys a stack.
-const DestroyPlansFirst = " A destroy first plans the configuration. To skip that plan, run terraform destroy -refresh=false."
+const DestroyPlansFirst = " A destroy first plans the configuration. Only if this error stops a destroy, run terraform destroy -refresh=false."
 
 // Configured is a topic, a broker, the cluster default, a group or a subscription. Its methods return the risks of
 // losing values that the user has not given up.
