@@ -72,7 +72,8 @@ func TestPlanReportsTheHarmOfEachOrder(t *testing.T) {
 		byMoves := s.harmsOfMoves()
 		expectNamed(t, slices.Concat(s.harmsOfConfigs(), byMoves), ids)
 
-		overwritten := s.overwritesOfConfigs()
+		afterMoves := s.overwritesOfMoves()
+		overwritten := slices.Concat(s.overwritesOfConfigs(), afterMoves)
 		expectNamed(t, overwritten, ids)
 		for _, id := range ids {
 			if strings.HasPrefix(id, "overwrite:") && !slices.ContainsFunc(overwritten, func(o overwrite) bool { return o.hasID(id) }) {
@@ -87,7 +88,8 @@ func TestPlanReportsTheHarmOfEachOrder(t *testing.T) {
 		}
 
 		unexplained := slices.DeleteFunc(ids, func(id string) bool {
-			return slices.ContainsFunc(byMoves, func(h harm) bool { return h.isNamedBy(id) })
+			return slices.ContainsFunc(byMoves, func(h harm) bool { return h.isNamedBy(id) }) ||
+				slices.ContainsFunc(afterMoves, func(o overwrite) bool { return o.hasID(id) })
 		})
 		if len(unexplained) > 0 {
 			s.dropMoves()

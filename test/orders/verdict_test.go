@@ -43,27 +43,48 @@ func (s *scenario) harmsOfConfigs() (found []harm) {
 	return found
 }
 
-// harmsOfMoves returns the harms that some order of the resources does at the brokers at which partitions arrive.
-func (s *scenario) harmsOfMoves() (found []harm) {
+// statesAfterMoves returns the states that some order of the resources leaves after the moves of one of them.
+func (s *scenario) statesAfterMoves() (all []state) {
 	for _, res := range s.resources {
 		if res.movesReplicas() {
-			found = append(found, s.harmsOfMove(res)...)
+			all = append(all, s.statesAfterMove(res)...)
 		}
+	}
+	return all
+}
+
+func (s *scenario) statesAfterMove(res *resource) (all []state) {
+	for _, w := range s.worlds() {
+		if isWritten := !res.writesConfigs() || maps.Equal(w[res.entity], res.to); isWritten {
+			all = append(all, state{w, s.topics.with(res.moves)})
+		}
+	}
+	return all
+}
+
+func (s *scenario) hasArrived(moved state, id partitionID, broker int32) bool {
+	return arrives(s.topics.partition(id), moved.topics.partition(id), broker)
+}
+
+// harmsOfMoves returns the harms that some order of the resources does at the brokers at which partitions arrive.
+func (s *scenario) harmsOfMoves() (found []harm) {
+	for _, moved := range s.statesAfterMoves() {
+		found = append(found, slices.DeleteFunc(harms(s.initial(), moved), func(h harm) bool {
+			return h.topic == "" || !s.hasArrived(moved, h.partitionID, h.broker)
+		})...)
 	}
 	return found
 }
 
-func (s *scenario) harmsOfMove(res *resource) (found []harm) {
-	moved := s.topics.with(res.moves)
-	for _, w := range s.worlds() {
-		if isWritten := !res.writesConfigs() || maps.Equal(w[res.entity], res.to); isWritten {
-			found = append(found, harms(s.initial(), state{w, moved})...)
-		}
+// overwritesOfMoves is harmsOfMoves for overwrites. It leaves out a retention that the partition gets without its move.
+func (s *scenario) overwritesOfMoves() (found []overwrite) {
+	for _, moved := range s.statesAfterMoves() {
+		found = append(found, slices.DeleteFunc(overwrites(s.initial(), moved), func(o overwrite) bool {
+			kept := func(broker int32) int64 { return moved.configs.effective(o.topic, broker).retention(o.limit) }
+			return !s.hasArrived(moved, o.partitionID, o.broker) || kept(sourceOf(s.initial(), moved, o.partitionID, o.broker)) <= kept(o.broker)
+		})...)
 	}
-
-	return slices.DeleteFunc(found, func(h harm) bool {
-		return h.topic == "" || !arrives(s.topics.partition(h.partitionID), moved.partition(h.partitionID), h.broker)
-	})
+	return found
 }
 
 // overwritesOfConfigs returns the overwrites that some order of the resources makes before any move.
@@ -131,13 +152,13 @@ func (c comparison) harms() []harm {
 	return slices.DeleteFunc(harms(c.present, c.result), func(h harm) bool { return !slices.Contains(toFormer, h) })
 }
 
-// overwrites also has those for which a write uncovers the reset of an earlier one.
+// overwrites also has those for which a write or a move uncovers the reset of an earlier one.
 func (c comparison) overwrites() []overwrite {
-	if !c.writesConfigs {
-		return nil
+	toFormer := overwrites(c.former, c.result)
+	if c.writesConfigs {
+		toFormer = append(toFormer, overwrites(c.former, c.beforeMoves())...)
 	}
 
 	toPresent := shortenings(c.present, c.result)
-	return slices.DeleteFunc(slices.Concat(overwrites(c.former, c.result), overwrites(c.former, c.beforeMoves())),
-		func(o overwrite) bool { return !slices.Contains(toPresent, o.shortening) })
+	return slices.DeleteFunc(toFormer, func(o overwrite) bool { return !slices.Contains(toPresent, o.shortening) })
 }
