@@ -125,6 +125,7 @@ resource "kafka_topic" "new" {
 }
 `, name))
 
+	w.AcceptRisks("lockout:user/ANONYMOUS") // an error would skip the later runs
 	const lockout, collision = "Risk: lockout:user/ANONYMOUS", "collides with another new topic"
 	runs := []struct{ name, variables, want string }{
 		{"only_read", `operations = ["Read"]`, ""},
