@@ -39,6 +39,8 @@ type Finding struct {
 	// HasUnknown says that a change which was not checked has a config whose value is Unknown.
 	HasUnknown bool
 
+	// isNotChecked says that NotChecked made the finding, and isSkipped that AsNote did.
+	isNotChecked, isSkipped bool
 	// stateNotRead is the State.NotRead of a note about one topic, for the note of a default that takes its place.
 	stateNotRead Reason
 	// reset is set in the Overwrite of one topic, for the finding of a default that takes its place.
@@ -80,30 +82,30 @@ func (r Reason) With(paragraph string) Reason {
 	return r
 }
 
-const notCheckedSummary = "Risk of a planned change was not checked"
-
 // NotChecked returns a finding about a risk whose facts could not be read. Policy says whether it fails a plan.
 // question completes "The provider did not check".
 func NotChecked(name Name, object, question string, reason Reason) Finding {
 	return Finding{
 		Risk:     name,
 		Object:   object,
-		Summary:  notCheckedSummary,
+		Summary:  "Risk of a planned change was not checked",
 		Detail:   "The provider did not check " + question + ": " + reason.Text,
 		IsDenied: reason.IsDenied,
+
+		isNotChecked: true,
 	}
 }
 
 // IsNotChecked reports whether NotChecked made the finding.
-func (f Finding) IsNotChecked() bool { return f.Summary == notCheckedSummary }
+func (f Finding) IsNotChecked() bool { return f.isNotChecked }
 
 // AsNote returns the note that takes the place of a finding of NotChecked, for a check that passes without its facts.
-func (f Finding) AsNote() Finding { return Note(skippedSummary, f.Detail) }
-
-const skippedSummary = "Plan passes without one of its checks"
+func (f Finding) AsNote() Finding {
+	return Finding{Summary: "Plan passes without one of its checks", Detail: f.Detail, isSkipped: true}
+}
 
 // IsSkipped reports whether AsNote made the finding.
-func (f Finding) IsSkipped() bool { return f.Summary == skippedSummary }
+func (f Finding) IsSkipped() bool { return f.isSkipped }
 
 // Quietly marks a finding about a value that is not known until the apply. Few values cause an outage, so a
 // warning about each unknown one would be noise.
