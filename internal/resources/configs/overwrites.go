@@ -59,8 +59,8 @@ func (o *operation) overwritesOfCreate(change configset.Change, undeclared []con
 
 // reportOverwrites reports the overwrites of a planned update. The plan that Terraform repeats in an apply has only the
 // notes, because the check before the write reports the risks.
-func (o *operation) reportOverwrites(change configset.Change) {
-	for _, finding := range o.overwritesOfUpdate(change) {
+func (o *operation) reportOverwrites(overwrites []risk.Finding) {
+	for _, finding := range overwrites {
 		if finding.IsNote() {
 			o.diags.Append(o.Run.Report(finding)...)
 		} else {
@@ -70,12 +70,11 @@ func (o *operation) reportOverwrites(change configset.Change) {
 }
 
 // overwritesOfUpdate returns the findings about the values that an update loses without a sign in its diff. It does not
-// guess at unknown values, because the apply calls it again. It sets reported, so call it before the other risk checks.
-func (o *operation) overwritesOfUpdate(change configset.Change) []risk.Finding {
+// guess at unknown values, because the apply calls it again. reported are the resets that are a risk among them.
+func (o *operation) overwritesOfUpdate(change configset.Change) (findings []risk.Finding, reported []string) {
 	resets := o.knownResets(change)
 	undeclared, listed := without(resets, o.remembered.Declared), o.matchedByEntry(resets)
 
-	var findings []risk.Finding
 	if named := o.undeclaredOfUpdate(undeclared); len(named) > 0 && o.Config.namesKnown() {
 		// Kafka also hides each config of a topic that it does not know, and those are no secrets.
 		finding := o.undeclaredReset(named, nameLines(named))
@@ -88,7 +87,7 @@ func (o *operation) overwritesOfUpdate(change configset.Change) []risk.Finding {
 	secrets := o.sensitiveAmong(without(resets, undeclared))
 	handedOver := slices.DeleteFunc(slices.Clone(listed), func(key string) bool { return !o.addedEntries().Match(key) })
 	null := slices.DeleteFunc(without(secrets, handedOver), func(key string) bool { return !o.isNullSecret(key) })
-	o.reported = slices.Concat(handedOver, null)
+	reported = slices.Concat(handedOver, null)
 
 	object := configured(o.Entity)
 	if len(handedOver) > 0 {
@@ -99,13 +98,13 @@ func (o *operation) overwritesOfUpdate(change configset.Change) []risk.Finding {
 	}
 
 	// The user has given up the others by removing their lines.
-	if older := without(listed, o.reported); len(older) > 0 {
+	if older := without(listed, reported); len(older) > 0 {
 		findings = append(findings, object.ResetDespiteEntry(older).WithoutRisk())
 	}
 	if removed := without(secrets, slices.Concat(listed, null)); len(removed) > 0 {
 		findings = append(findings, object.ResetSecrets(removed, "To keep them, declare their values.").WithoutRisk())
 	}
-	return append(findings, o.emptySecrets(change)...)
+	return append(findings, o.emptySecrets(change)...), reported
 }
 
 // sensitiveAmong returns those of the keys that are in sensitive_keys.

@@ -63,7 +63,9 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	planned.SensitiveKeys = o.keepIgnoredSecrets()
 
 	change := o.updateChange()
-	o.reportOverwrites(change)
+	overwrites, reported := o.overwritesOfUpdate(change)
+	o.reported = reported
+	o.reportOverwrites(overwrites)
 	o.warnWrittenSecrets(change)
 	if r.Config.namesKnown() {
 		o.warnUnmanaged(planned)

@@ -79,7 +79,9 @@ func (o *operation) recheckChange(ctx context.Context, change configset.Change) 
 	}
 
 	if o.doing == updating {
-		if o.diags.Append(o.recheckOverwrites(ctx, o.overwritesOfUpdate(change))...); o.diags.HasError() {
+		overwrites, reported := o.overwritesOfUpdate(change)
+		o.reported = reported
+		if o.diags.Append(o.recheckOverwrites(ctx, overwrites)...); o.diags.HasError() {
 			return nil, errStopped
 		}
 	}
