@@ -11,7 +11,8 @@
 //	unmanaged.go      names the configs that an update or a replacement leaves in effect
 //	slips.go          reports a retention that is 0 or may have the wrong unit, and an empty cleanup policy
 //	standin.go        validates a topic under another name, for a principal that may not write
-//	described.go      checks a change that brokers did not or must not validate against their descriptions
+//	described.go      checks a change that brokers did not validate against their descriptions
+//	brokerlogs.go     keeps a change that a broker would reject from putting secrets into its log
 //	apply.go          writes the change
 //	recheck.go        judges a write whose effect the plan may not have shown
 //	wait.go           waits until all live brokers report it
