@@ -189,3 +189,22 @@ func TestHandoverIsTheSameInBothOrders(t *testing.T) {
 		}
 	}
 }
+
+// In terraform test, the reset of an earlier apply must not let a later create pass.
+func TestLaterPlanOfOneProcessForgetsAReset(t *testing.T) {
+	for name, plan := range map[string]func(*Run){
+		"a refresh":         func(run *Run) { run.CheckRefreshed(orders, "kafka_topic_config") },
+		"a planned destroy": func(run *Run) { run.PlanDestroy(orders) },
+	} {
+		run := new(Run)
+		run.Command.SawConfigure(t.Context(), new(Command), &tfprotov6.ConfigureProviderRequest{})
+		run.MarkReset(orders)
+		if !run.Managed(orders).IsReset {
+			t.Errorf("The apply before %s does not know its reset", name)
+		}
+
+		if plan(run); run.Managed(orders).IsReset {
+			t.Errorf("After %s, the reset of an earlier apply still counts", name)
+		}
+	}
+}
