@@ -39,8 +39,9 @@ type cause struct {
 	// partitions are those that move to the one broker, if the cause is a move. Otherwise it leaves out arrivals.
 	partitions []int32
 	arrivals   Arrivals
-	// resetOf is the object whose reset shortens the retention, if one does.
+	// resetOf is the object whose reset shortens the retention, if one does. See resetBehind.
 	resetOf Configured
+	kept    []keptValue
 }
 
 // isLike reports whether one sentence can stand for both causes.
@@ -296,7 +297,7 @@ func (l Loss) counted(records Records) []Finding {
 		if !slices.ContainsFunc(lags, lag.isCertain) {
 			verb = "may"
 		}
-		return []Finding{l.harm(UnreadDataLoss, verb, text)}
+		return []Finding{l.harm(UnreadDataLoss, verb, text).with(lineOfAbandoned(lags))}
 	}
 
 	if soon := l.lagsSoon(records); isUnread(soon) {
@@ -304,8 +305,9 @@ func (l Loss) counted(records Records) []Finding {
 		if lost.Count() > 0 {
 			now = lost.amount()
 		}
-		return []Finding{l.harm(UnreadDataLoss, "may", fmt.Sprintf("%sKafka deletes %s now, and %s within %s.%s", l.causesBefore(), now,
-			records.only(l.firstKeptSoon).amount(), display.Duration(lookAhead.Milliseconds()), linesOfLags(soon)+estimate))}
+		text = fmt.Sprintf("%sKafka deletes %s now, and %s within %s.%s", l.causesBefore(), now,
+			records.only(l.firstKeptSoon).amount(), display.Duration(lookAhead.Milliseconds()), linesOfLags(soon)+estimate)
+		return []Finding{l.harm(UnreadDataLoss, "may", text).with(lineOfAbandoned(soon))}
 	}
 
 	switch {
@@ -340,11 +342,12 @@ func (l Loss) harm(name Name, verb, detail string) Finding {
 	case l.deletesTopic:
 		records = "All records"
 	}
-	return Harm(name, l.Topic, fmt.Sprintf("%s of topic %q %s be deleted", records, l.Topic, verb), detail+l.wayOut.line())
+	return Harm(name, l.Topic, fmt.Sprintf("%s of topic %q %s be deleted", records, l.Topic, verb), detail+l.howToKeep("")+l.wayOut.line())
 }
 
 func (l Loss) notChecked(name Name, reason Reason) Finding {
-	finding := NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason.With(l.Causes()+l.wayOut.line()))
+	reason = reason.With(l.Causes() + l.howToKeep("") + l.wayOut.line())
+	finding := NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason)
 	finding.HasUnknown = l.hasUnknown()
 	return finding
 }

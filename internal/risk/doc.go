@@ -15,6 +15,7 @@
 //	retention.go     the rules about configs that delete records, and tiering.go those about tiered storage
 //	cleanup.go       changes of the way in which Kafka deletes, and the topics that hold state
 //	resets.go        overwrite: a reset that shortens a retention before any record is old enough
+//	outside.go       the values that somebody else has set, whose overwrite counts like a reset, and how to keep them
 //	overwrite.go     overwrite: configs and secrets that the user has not given up
 //	slips.go         a declared retention that is 0 or has the wrong unit, and a purge that stays
 //	returning.go     removed configs that the restart of a broker can bring back

@@ -62,6 +62,12 @@ func Note(summary, detail string) Finding {
 // WithoutRisk returns a note with the text of a harm, for a case in which that must not stop a change.
 func (f Finding) WithoutRisk() Finding { return Note(f.Summary, f.Detail) }
 
+// with returns the finding with a text after its detail.
+func (f Finding) with(text string) Finding {
+	f.Detail += text
+	return f
+}
+
 // IsNote reports whether the finding is no risk.
 func (f Finding) IsNote() bool { return f.Risk == "" }
 

@@ -82,6 +82,9 @@ type Edit struct {
 	Reset, Hidden []string
 	// Reported are those of the resets that the resource itself reports as Overwrite.
 	Reported []string
+	// Last has the values that the resource last wrote or imported for the configs that it sets, nil if there is none.
+	// A config without an entry never has a value of somebody else.
+	Last map[string]*string
 	// Request is the request to plan a resource that made the edit.
 	Request string
 }

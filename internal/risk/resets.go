@@ -22,13 +22,23 @@ func (c Inheritance) objectOf(e Edit) Configured {
 	}
 }
 
-// resetBehind returns the object without whose resets some edits would not shorten the retention that much. Of several,
-// it is the one next to the topic, so that the risk has the same ID in every order.
+// resetBehind returns the object without whose resets some edits would not shorten the retention that much. A write over
+// the value of somebody else counts like a reset.
+//
+// A real reset comes first, because an apply does not know all such writes, and must find the ID of its plan.
 func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit) []Effect) Configured {
 	if !(cause{Effect: effect}).isRetention() && effect.reach.by != bySize {
 		return Configured{}
 	}
 
+	resets := func(e Edit, key string) bool { return !e.sets(key) && !slices.Contains(e.Reported, key) }
+	resetsOrReplaces := func(e Edit, key string) bool { return resets(e, key) || c.replacesOutside(e, key) }
+	return cmp.Or(c.objectBehind(effect, edits, judge, resets), c.objectBehind(effect, edits, judge, resetsOrReplaces))
+}
+
+// objectBehind returns the object without some of whose keys the edits would not have all of an effect. Of several, it is
+// the one next to the topic, so that the risk has the same ID in every order.
+func (c Inheritance) objectBehind(effect Effect, edits []Edit, judge func([]Edit) []Effect, without func(Edit, string) bool) Configured {
 	edits = slices.SortedStableFunc(slices.Values(edits), func(a, b Edit) int { return cmp.Compare(a.Level, b.Level) })
 	for i, e := range edits {
 		if slices.ContainsFunc(edits, func(other Edit) bool { return other.IsAt(e) && other.Request != e.Request }) {
@@ -36,8 +46,8 @@ func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit)
 		}
 
 		others := slices.Clone(edits)
-		others[i] = e.only(func(key string) bool { return e.sets(key) || slices.Contains(e.Reported, key) })
-		if len(others[i].Reset) < len(e.Reset) && !slices.ContainsFunc(judge(others), effect.isWithin) {
+		others[i] = e.only(func(key string) bool { return !without(e, key) })
+		if len(others[i].Keys()) < len(e.Keys()) && !slices.ContainsFunc(judge(others), effect.isWithin) {
 			return c.objectOf(e)
 		}
 	}
@@ -67,8 +77,7 @@ func (l Loss) ResetsApart() (parts []Loss) {
 }
 
 // withResets adds a risk for each reset after which Kafka deletes stored records earlier, although it deletes none now.
-// The user has written no such retention, so the plan does not show it. The risk takes the place of the note about the
-// cleanup policy.
+// The user has not chosen to give up the present value. The risk takes the place of the note about the cleanup policy.
 func (l Loss) withResets(records Records, notes []Finding) []Finding {
 	var objects []Configured
 	for _, c := range l.causes {
@@ -82,29 +91,32 @@ func (l Loss) withResets(records Records, notes []Finding) []Finding {
 
 	var risks []Finding
 	for _, object := range objects {
-		risks = append(risks, shorteningReset{of: object, topics: []string{l.Topic}, causes: l.Causes()}.finding())
+		risks = append(risks, shorteningReset{of: object, topics: []string{l.Topic}, loss: l}.finding())
 	}
 	return append(risks, slices.DeleteFunc(notes, func(note Finding) bool { return note.Summary == otherCleanup })...)
 }
 
-// shorteningReset is a reset that shortens the retention of topics with records. causes are those of the first topic.
+// shorteningReset is a reset that shortens the retention of topics with records. loss is that of the first topic.
 type shorteningReset struct {
 	of     Configured
 	topics []string
-	causes string
+	loss   Loss
 }
 
 func (r shorteningReset) finding() Finding {
-	orRaise := " Or raise the inherited value in an earlier apply."
-	if r.of.Object == ofDefault { // it inherits from server.properties
-		orRaise = " Or give these topics their own value in an earlier apply."
+	summary, limit := fmt.Sprintf("Reset of the configs of %s shortens a retention", r.of.Title), "inherited"
+	if slices.ContainsFunc(r.loss.keptValues(), func(v keptValue) bool { return v.of == r.of && !v.isReset }) {
+		summary, limit = fmt.Sprintf("Change of %s shortens a retention set outside Terraform", r.of.Title), "new"
 	}
 
-	found := Harm(Overwrite, r.of.Object, fmt.Sprintf("Reset of the configs of %s shortens a retention", r.of.Title), fmt.Sprintf(
-		"For topic %q, %s\nKafka deletes no record now, but it will delete the stored records of %s when they reach the inherited limit.\n\n"+
-			"To keep them, declare the present value in config, for only this instance of the resource that resets it.%s "+
-			`If you destroy a config resource, first apply on_destroy = "keep" to it. If you only renamed it, add a moved block.`,
-		r.topics[0], r.causes, display.TopicList(r.topics), orRaise))
+	orRaise := "Or raise the inherited value in an earlier apply. "
+	if r.of.Object == ofDefault { // it inherits from server.properties
+		orRaise = "Or give these topics their own value in an earlier apply. "
+	}
+
+	found := Harm(Overwrite, r.of.Object, summary, fmt.Sprintf(
+		"For topic %q, %s\nKafka deletes no record now, but it will delete the stored records of %s when they reach the %s limit.%s",
+		r.topics[0], r.loss.Causes(), display.TopicList(r.topics), limit, r.loss.howToKeep(orRaise)))
 	found.reset = &r
 	return found
 }

@@ -155,10 +155,15 @@ func linesOfLags(lags []lag) string {
 	if more := len(lags) - len(named); more > 0 {
 		fmt.Fprintf(&text, "\nNot shown: %s.", display.Count(more, "more group"))
 	}
-	if slices.ContainsFunc(named, func(g lag) bool { return g.Members == 0 && g.unread > 0 }) {
-		text.WriteString("\nIf a group with 0 members is abandoned, delete it and plan again.")
-	}
 	return text.String()
+}
+
+// lineOfAbandoned returns the advice about a stopped group, or nothing. It keeps no record, so it is the last remedy.
+func lineOfAbandoned(lags []lag) string {
+	if !slices.ContainsFunc(lags, func(g lag) bool { return g.Members == 0 && g.unread > 0 }) {
+		return ""
+	}
+	return "\nIf a group with 0 members is abandoned, delete it and plan again."
 }
 
 func (g lag) line() string {

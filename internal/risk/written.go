@@ -133,7 +133,7 @@ func (e Edit) then(later Edit) Edit {
 	e = e.only(func(key string) bool { return !later.Changes(key) })
 	maps.Copy(e.Set, later.Set)
 	e.Reset, e.Hidden, e.Request = append(e.Reset, later.Reset...), slices.Concat(e.Hidden, later.Hidden), later.Request
-	e.Reported = slices.Concat(e.Reported, later.Reported)
+	e.Reported, e.Last = slices.Concat(e.Reported, later.Reported), later.Last
 	return e
 }
 

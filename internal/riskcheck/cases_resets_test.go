@@ -78,6 +78,43 @@ func TestResetOfADefaultHasOneRiskThatNamesItsTopics(t *testing.T) {
 	}
 }
 
+func TestWriteOverTheValueOfSomebodyElseOnBrokers(t *testing.T) {
+	const key, week = "log.retention.ms", "604800000"
+	topics := given{topic("orders", "", records(1, day)), topic("own", fortnight, records(1, day))}
+
+	for id, c := range map[string]struct {
+		has   func(string) fact
+		write func(string) *BrokerConfigs
+	}{
+		"overwrite:broker/default": {defaultHas, setDefault},
+		"overwrite:broker/2":       {func(v string) fact { return brokerHas(2, v) }, func(v string) *BrokerConfigs { return setBroker(2, v) }},
+	} {
+		judge := func(has fact, last *string) []risk.Finding {
+			cluster, change := topics.and(has).cluster(), c.write(key+"="+week)
+			change.Last = map[string]*string{key: last}
+			return Check(t.Context(), cluster.facts(), cluster.planned(change))
+		}
+
+		stops := want{harm(id, "set outside Terraform", `"log.retention.ms" = "-1"`, `records of topic "orders" when`)}
+		stops.check(t, judge(c.has("log."+noLimit), new(week)))
+		stops.check(t, judge(c.has("log."+noLimit), nil))
+		want{}.check(t, judge(c.has("log."+noLimit), new("-1")))
+		want{}.check(t, judge(brokerHas(1, "log."+noLimit), nil)) // the write does not replace that one
+	}
+}
+
+// The second plan of a replacement has no state, and must not take the verdict of the first from a later resource.
+func TestReplacedResourceAddsUpLikeItsUpdate(t *testing.T) {
+	cluster := given{topic("orders", noLimit, records(1, day)), defaultHas("log.cleanup.policy=compact")}.cluster()
+	first := setTopic("orders", fortnight)
+	first.Last = map[string]*string{"retention.ms": nil}
+
+	facts := cluster.facts()
+	want{}.check(t, Check(t.Context(), facts, cluster.planned(first)))
+	want{}.check(t, Check(t.Context(), facts, cluster.planned(setTopic("orders", fortnight))))
+	want{harm("overwrite:orders")}.check(t, Check(t.Context(), facts, cluster.planned(setDefault("log.cleanup.policy=delete"))))
+}
+
 func TestResetHasTheSameIDsInEachOrder(t *testing.T) {
 	for name, c := range map[string]struct {
 		own, reset, lower string

@@ -70,7 +70,7 @@ func (f *Facts) planTopicEdit(topic string, edit risk.Edit) earlierChanges {
 	defer p.mu.Unlock()
 
 	changes := p.ofTopics[topic]
-	changes.edits = withoutRepeated(changes.edits, edit)
+	changes.edits = withoutRepeated(changes.edits, &edit)
 	p.set(topic, changes)
 	earlier := f.earlier(p, topic)
 	earlier.moves = f.earlierMoves(map[string][]risk.Move{topic: p.moves[topic]})
@@ -122,7 +122,7 @@ func (f *Facts) planBrokerEdit(edit risk.Edit) earlierChanges {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	p.ofBrokers = withoutRepeated(p.ofBrokers, edit)
+	p.ofBrokers = withoutRepeated(p.ofBrokers, &edit)
 	earlier := f.earlier(p, slices.Collect(maps.Keys(p.ofTopics))...)
 	earlier.moves = f.earlierMoves(p.moves)
 
@@ -130,8 +130,12 @@ func (f *Facts) planBrokerEdit(edit risk.Edit) earlierChanges {
 	return earlier
 }
 
-// withoutRepeated drops an edit that Terraform plans again, such as that of a replacement.
-func withoutRepeated(edits []risk.Edit, again risk.Edit) []risk.Edit {
+// withoutRepeated drops an edit that Terraform plans again, such as that of a replacement. Its second plan has no state,
+// so it takes the last values from the first.
+func withoutRepeated(edits []risk.Edit, again *risk.Edit) []risk.Edit {
+	if i := slices.IndexFunc(edits, again.Same); i >= 0 && len(again.Last) == 0 {
+		again.Last = edits[i].Last
+	}
 	return slices.DeleteFunc(edits, again.Same)
 }
 

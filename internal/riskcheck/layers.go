@@ -22,6 +22,8 @@ type Configs struct {
 	Change configset.Change
 	// Reported are the resets that the resource itself reports as risk.Overwrite.
 	Reported []string
+	// Last is that of risk.Edit, with the names of the entity.
+	Last map[string]*string
 	// Assumed counts as made before Change, and is not judged. Only an apply has it.
 	Assumed configset.Change
 	// Written has the earlier writes of the apply. It is nil in a plan.
@@ -57,7 +59,7 @@ func (c Configs) explain(err error) risk.Reason {
 
 // edit returns the change as that of one level.
 func (c Configs) edit() risk.Edit {
-	edit := risk.Edit{Set: risk.Values{}, Request: c.Request}
+	edit := risk.Edit{Set: risk.Values{}, Last: map[string]*string{}, Request: c.Request}
 	if id, isNamed := c.Entity.BrokerID(); isNamed {
 		edit.Level, edit.Broker = risk.BrokerLevel, id
 	} else if c.Entity == kafkaapi.ClusterDefault() {
@@ -84,6 +86,11 @@ func (c Configs) edit() risk.Edit {
 	for _, name := range c.Reported {
 		key, _ := layerKey(c.Entity, name)
 		edit.Reported = append(edit.Reported, key)
+	}
+	for name, value := range c.Last {
+		if key, hasEffect := layerKey(c.Entity, name); hasEffect {
+			edit.Last[key] = value
+		}
 	}
 	return edit
 }

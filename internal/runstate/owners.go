@@ -129,6 +129,9 @@ func (r *Run) MarkWritten(key Key) { r.change(key, func(m *Managed) { m.IsWritte
 // MarkReset sets Managed.IsReset.
 func (r *Run) MarkReset(key Key) { r.change(key, func(m *Managed) { m.IsReset = true }) }
 
+// MarkImported sets Managed.IsImported.
+func (r *Run) MarkImported(key Key) { r.change(key, func(m *Managed) { m.IsImported = true }) }
+
 // MarkAdded sets Managed.AddedKeys.
 func (r *Run) MarkAdded(key ConfigsKey, added []string) {
 	r.change(key, func(m *Managed) { m.AddedKeys = added })

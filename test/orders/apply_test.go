@@ -90,7 +90,10 @@ func newRun(t *testing.T, s *scenario) *run {
 	for _, res := range s.resources {
 		res.state = r.tf.Resource(res.typeName())
 		if !res.isCreate() {
-			planning().Import(res.state, cmp.Or(res.entity.Name, "default")).NoErrors(t)
+			r.cluster.show(res.entity, difference(res.from, res.imported), allBrokers)
+			r.tf.Walk().Import(res.state, cmp.Or(res.entity.Name, "default")).NoErrors(t)
+			r.cluster.show(res.entity, difference(res.imported, res.from), allBrokers)
+			planning().Refresh(res.state).NoErrors(t)
 		}
 	}
 	return r

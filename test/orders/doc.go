@@ -9,7 +9,7 @@
 //	resource_test.go    one resource and its configuration
 //	apply_test.go       the plan, and an apply with writes in progress
 //	harm_test.go        the effective values and their harm, without the provider's functions
-//	overwrite_test.go   the resets that lose a value without harming a record yet
+//	overwrite_test.go   the resets and writes that lose a value without harming a record yet
 //	verdict_test.go     the harms that a plan has to report, and those that an apply has to stop
 //	cluster_test.go     the fake, and its responses about configs
 //	partitions_test.go  its responses about replicas and records

@@ -12,7 +12,7 @@ import (
 )
 
 // overwrite is the loss of a value that the user has not given up: a create resets a config that it does not declare,
-// or a reset shortens the retention of a replica.
+// or a reset or a write over the value of somebody else shortens the retention of a replica.
 type overwrite struct {
 	shortening
 	// by has the entities whose resets do that. The risk of one of them is enough.
@@ -55,6 +55,24 @@ func resets(from, to values) values {
 	return reset
 }
 
+// outside returns the values of somebody else that the resource replaces in a change from some configs to others.
+func (r *resource) outside(from, to world) values {
+	replaced := maps.Clone(from[r.entity])
+	maps.DeleteFunc(replaced, func(c *config, present string) bool {
+		isWritten := r.to[c] != "" && to[r.entity][c] == r.to[c]
+		return !isWritten || r.imported[c] != "" && !keepsMore(c, present, r.imported[c])
+	})
+	return replaced
+}
+
+func keepsMore(c *config, value, than string) bool {
+	if c == policy {
+		return value != than && value != "compact,delete"
+	}
+	kept := func(limit string) int64 { return values{c: limit, policy: "delete"}.retention(c) }
+	return kept(value) > kept(than)
+}
+
 // undeclared returns the overwrite of a create that finds configs which it does not declare.
 func (r *resource) undeclared(present world) []overwrite {
 	if !r.writesConfigs() || !r.isCreate() || len(resets(present[r.entity], r.to)) == 0 {
@@ -81,14 +99,27 @@ func shortenings(from, to state) (found []shortening) {
 	return found
 }
 
-// overwrites returns the shortenings that would be smaller without the resets of an entity.
-func overwrites(from, to state) (found []overwrite) {
+// overwrites returns the shortenings that would be smaller without the resets of an entity, and without the writes with
+// which these resources replace values of somebody else there.
+func overwrites(from, to state, writers ...*resource) (found []overwrite) {
+	givenUp := func(e acctest.Entity) values {
+		all := values{}
+		maps.Copy(all, resets(from.configs[e], to.configs[e]))
+		for _, res := range writers {
+			if res.entity == e {
+				maps.Copy(all, res.outside(from.configs, to.configs))
+			}
+		}
+		return all
+	}
+
 	for _, s := range shortenings(from, to) {
 		kept := func(w world) int64 { return w.effective(s.topic, s.broker).retention(s.limit) }
 
 		by := slices.DeleteFunc([]acctest.Entity{acctest.Topic(s.topic), acctest.Broker(int(s.broker)), acctest.ClusterDefault},
 			func(e acctest.Entity) bool {
-				return kept(to.configs.with(e, resets(from.configs[e], to.configs[e]))) <= kept(to.configs)
+				without := max(kept(to.configs.with(e, givenUp(e))), kept(to.configs.with(e, resets(from.configs[e], to.configs[e]))))
+				return without <= kept(to.configs)
 			})
 		if len(by) > 0 {
 			found = append(found, overwrite{s, by})

@@ -27,6 +27,8 @@ type resource struct {
 	entity acctest.Entity
 	// from and to are the configs. Each is nil if there is no configuration.
 	from, to values
+	// imported has the configs with which the state began. They differ from from if an operator has changed them since.
+	imported values
 	// moves has the declared replicas of each partition of the topic, which may be the present ones.
 	moves moves
 	// goal is the configuration of a balance.
@@ -63,7 +65,7 @@ func (r *resource) String() string {
 	case r.to == nil:
 		return fmt.Sprintf("destroy of %s with %v", r.entity, r.from)
 	default:
-		return fmt.Sprintf("update of %s from %v to %v", r.entity, r.from, r.to)
+		return fmt.Sprintf("update of %s from %v (imported: %v) to %v", r.entity, r.from, r.imported, r.to)
 	}
 }
 

@@ -93,6 +93,12 @@ func newScenario(seed uint64) *scenario {
 		s.start[serverProperties(id)] = s.changed(nil)
 	}
 	s.addEntity(acctest.ClusterDefault)
+
+	for _, res := range s.resources {
+		if res.imported = res.from; res.from != nil && s.oneIn(2) {
+			res.imported = s.changed(res.from)
+		}
+	}
 	return s
 }
 

@@ -79,7 +79,7 @@ func (s *scenario) harmsOfMoves() (found []harm) {
 // overwritesOfMoves is harmsOfMoves for overwrites. It leaves out a retention that the partition gets without its move.
 func (s *scenario) overwritesOfMoves() (found []overwrite) {
 	for _, moved := range s.statesAfterMoves() {
-		found = append(found, slices.DeleteFunc(overwrites(s.initial(), moved), func(o overwrite) bool {
+		found = append(found, slices.DeleteFunc(overwrites(s.initial(), moved, s.resources...), func(o overwrite) bool {
 			kept := func(broker int32) int64 { return moved.configs.effective(o.topic, broker).retention(o.limit) }
 			return !s.hasArrived(moved, o.partitionID, o.broker) || kept(sourceOf(s.initial(), moved, o.partitionID, o.broker)) <= kept(o.broker)
 		})...)
@@ -93,7 +93,7 @@ func (s *scenario) overwritesOfConfigs() (found []overwrite) {
 		found = append(found, res.undeclared(s.start)...)
 	}
 	for _, w := range s.worlds() {
-		found = append(found, overwrites(s.initial(), state{w, s.topics})...)
+		found = append(found, overwrites(s.initial(), state{w, s.topics}, s.resources...)...)
 	}
 	return found
 }
@@ -117,6 +117,8 @@ func (r *run) reasonsToStop(res *resource, present state) (found []finding) {
 type comparison struct {
 	former, present, result state
 	writesConfigs           bool
+	// updates has the resource unless it is a create, which an apply does not stop for the value of somebody else.
+	updates []*resource
 }
 
 // compare counts the approved part of a resource as made: that of an update or a destroy which replaces values of the
@@ -137,7 +139,12 @@ func (r *run) compare(res *resource, present state) comparison {
 	case res.isCreate():
 		result.topics = present.topics.with(res.moves)
 	}
-	return comparison{former, present, result, res.writesConfigs()}
+
+	c := comparison{former: former, present: present, result: result, writesConfigs: res.writesConfigs()}
+	if !res.isCreate() {
+		c.updates = []*resource{res}
+	}
+	return c
 }
 
 // beforeMoves is the result with the former replicas. A follower that has become the leader also keeps the values that
@@ -154,9 +161,9 @@ func (c comparison) harms() []harm {
 
 // overwrites also has those for which a write or a move uncovers the reset of an earlier one.
 func (c comparison) overwrites() []overwrite {
-	toFormer := overwrites(c.former, c.result)
+	toFormer := overwrites(c.former, c.result, c.updates...)
 	if c.writesConfigs {
-		toFormer = append(toFormer, overwrites(c.former, c.beforeMoves())...)
+		toFormer = append(toFormer, overwrites(c.former, c.beforeMoves(), c.updates...)...)
 	}
 
 	toPresent := shortenings(c.present, c.result)

@@ -43,10 +43,12 @@ func (p *Part) Apply(ctx context.Context, r Request) (Values, diag.Diagnostics) 
 		return o.afterError(), o.diags
 	}
 	defer end()
+	var update configset.Change
 	if r.Creates {
 		err = o.create(ctx)
 	} else {
-		err = o.change(ctx, o.updateChange())
+		update = o.updateChange()
+		err = o.change(ctx, update)
 	}
 	if isNotShown(err) && r.NewTopic { // the topic exists, so it needs its state
 		o.diags.AddWarning(fmt.Sprintf("The cluster may ignore configs of %s", o.Entity), explain(err, nil))
@@ -57,8 +59,12 @@ func (p *Part) Apply(ctx context.Context, r Request) (Values, diag.Diagnostics) 
 	o.Run.MarkWritten(claimed(o.Entity))
 	values := o.Plan
 	values.SensitiveKeys = setValue(slices.Concat(o.Config.sensitiveNames(), o.ignoredSecrets))
+	last := o.lastAfter(update)
 	o.remembered.Declared = append([]string{}, o.declaredAfterApply(r.Config)...)
 	slices.Sort(o.remembered.Declared)
+	if !r.Creates { // a create takes over the values that it declares
+		o.remembered.noteLast(last, values.state(), o.unmanaged)
+	}
 	o.diags.Append(o.remembered.write(ctx, o.Remember, values.state())...)
 	return values, o.diags
 }

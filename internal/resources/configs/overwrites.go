@@ -50,11 +50,15 @@ func (o *operation) overwritesOfCreate(change configset.Change, undeclared []con
 	}
 
 	reset := o.undeclaredReset(undeclared, lines)
-	isOfReplacedTopic := o.Entity.Type == kafkaapi.EntityTopic && o.Run.Plan().Topics.Creates(o.Entity.Name)
-	if isOfReplacedTopic || !slices.ContainsFunc(undeclared, func(entry configset.Entry) bool { return !isProbe(entry.Name) }) {
+	if o.isOfReplacedTopic() || !slices.ContainsFunc(undeclared, func(entry configset.Entry) bool { return !isProbe(entry.Name) }) {
 		reset = reset.WithoutRisk()
 	}
 	return append(findings, reset)
+}
+
+// isOfReplacedTopic reports whether an earlier resource of the plan creates the topic, so that its present values go anyway.
+func (o *operation) isOfReplacedTopic() bool {
+	return o.Entity.Type == kafkaapi.EntityTopic && o.Run.Plan().Topics.Creates(o.Entity.Name)
 }
 
 // reportOverwrites reports the overwrites of a planned update. The plan that Terraform repeats in an apply has only the

@@ -36,6 +36,8 @@ type Request struct {
 	Entity kafkaapi.Entity
 	// Creates: the configs of the entity are not in state.
 	Creates bool
+	// Replaces: the request is the second plan of a replacement. The first one had the state.
+	Replaces bool
 	// NewTopic: the resource has just created the topic with the declared configs. Any others are from the platform.
 	NewTopic bool
 	// RemovesThrottle: in a refresh, the resource shows the entries that a reassignment has added as reassignment_pending.
@@ -170,6 +172,8 @@ type Planned struct {
 	Plain []string
 	// Reported are the resets that the resource itself reports as the risk overwrite.
 	Reported []string
+	// Last is that of riskcheck.Configs.
+	Last map[string]*string
 	// Secrets are the declared values that must not be shown.
 	Secrets []string
 	// Hidden are the keys whose values must not be shown, neither the old nor the new one: those

@@ -353,7 +353,7 @@ func (o *operation) planned(change configset.Change) Planned {
 	}
 	return Planned{
 		Entity: o.Entity, Change: change, Declared: declared, Plain: slices.DeleteFunc(change.Keys(), isNotPlain), Reported: reported,
-		Secrets: o.Config.secrets(), Hidden: hiddenKeys(o.Config, o.State),
+		Last: o.lastOf(change), Secrets: o.Config.secrets(), Hidden: hiddenKeys(o.Config, o.State),
 		Validation: o.Run.PlanValidation, Replicas: o.Replicas, Destroys: o.doing == destroying,
 		ReloadStores: o.ReloadStores && o.doing == updating,
 	}

@@ -200,10 +200,8 @@ func (r *Resource[M, P]) ModifyPlan(ctx context.Context, req resource.ModifyPlan
 		return
 	}
 	request := Request{Entity: entity, Creates: !exists, Config: config.Common().Values, Private: req.Private, Remember: resp.Private}
+	request.Replaces, request.Owner = shared.IsReplacement(ctx, req), shared.PlannedOwner(ctx, r.Type, req, resp)
 	planned, diags := plannedValues(request.Config), diag.Diagnostics(nil)
-	if known {
-		request.Owner = shared.PlannedOwner(ctx, r.Type, req, resp)
-	}
 	switch {
 	case exists && entity == former:
 		request.State, request.ReloadStores = state.Common().Values, r.Reloads != nil && r.Reloads(config, state)

@@ -21,6 +21,7 @@ func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
 		Entity:   p.Entity,
 		Change:   p.Change,
 		Reported: p.Reported,
+		Last:     p.Last,
 		Assumed:  p.Assumed,
 		Written:  p.Written,
 		Hidden:   p.Hidden,

@@ -74,8 +74,14 @@ func (p *Part) refreshed(
 
 	next := configset.Refresh(prior, own, unmanaged)
 	v.Config, v.Sensitive, v.SensitiveKeys = mapValue(next.Config), mapValue(next.Sensitive), setValue(next.SensitiveKeys)
-	remembered = private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}
-	return v, append(diags, remembered.write(ctx, r.Remember, next)...)
+
+	noted := private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}
+	if remembered.Imported {
+		p.Run.MarkImported(claimed(r.Entity))
+	} else {
+		noted.noteLast(remembered.lastValues(prior), next, unmanaged)
+	}
+	return v, append(diags, noted.write(ctx, r.Remember, next)...)
 }
 
 // stillShownAsDefault returns the keys of ShownAsDefault that have the value of the state.
@@ -106,6 +112,9 @@ type private struct {
 	// ShownAsDefault are the written keys that brokers report as inherited. They count as set while they have
 	// the written value.
 	ShownAsDefault []string `json:"shown_as_default,omitempty"`
+	// Last has the values that the resource last wrote or imported, for the configs about records whose state has another
+	// one. A nil value means none. See lastValues.
+	Last map[string]*string `json:"last,omitempty"`
 	// HandedOver: the resource is planned to be destroyed, and another one of the same plan owns
 	// the entity.
 	HandedOver bool `json:"handed_over,omitempty"`

@@ -29,6 +29,13 @@ func PlannedOwner(ctx context.Context, typeName string, req resource.ModifyPlanR
 	return runstate.Owner{Type: typeName, Token: token}
 }
 
+// IsReplacement reports whether a ModifyPlan call is the second plan of a replacement. A tainted resource has only one
+// plan, which looks like that of a create.
+func IsReplacement(ctx context.Context, req resource.ModifyPlanRequest) bool {
+	token, _ := ReadPrivate[string](ctx, req.Private, tokenKey) // PlannedOwner reports the error
+	return req.State.Raw.IsNull() && token != ""
+}
+
 // ForgetOwner removes the token from the private state of an updated resource, which the state file
 // would keep.
 func ForgetOwner(ctx context.Context, private PrivateWriter) diag.Diagnostics {

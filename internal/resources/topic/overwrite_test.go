@@ -49,7 +49,11 @@ func TestResetThatShortensARetention(t *testing.T) {
 			}
 
 			tf.Plan(orders, block(values{})).Diagnostics.Stop(t, "overwrite:orders").Expect(t, "shortens a retention", "7 days")
-			tf.Plan(orders, block(values{"retention.ms": "604800000"})).Diagnostics.NoErrors(t)
+			if written := tf.Plan(orders, block(values{"retention.ms": "604800000"})).Diagnostics; isDeclared {
+				written.NoErrors(t)
+			} else {
+				written.Stop(t, "overwrite:orders").Expect(t, "set outside Terraform")
+			}
 
 			tf.Accepting("overwrite:orders").Apply(orders, block(values{})).Expect(t, "Accepted by accept_risks:")
 			tf.Empty(orders, block(values{}))

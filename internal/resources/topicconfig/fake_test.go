@@ -164,3 +164,26 @@ func (c *fakeCluster) expectWrites(want int32) {
 		c.t.Fatalf("%d writes of configs, want %d", got, want)
 	}
 }
+
+// changeByHand sets configs of the topic without the provider, and deletes those with an empty value.
+func (c *fakeCluster) changeByHand(change configs) {
+	c.t.Helper()
+	client, err := kgo.NewClient(kgo.SeedBrokers(c.addresses...))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer client.Close()
+
+	var alterations []kadm.AlterConfig
+	for key, value := range change {
+		alteration := kadm.AlterConfig{Name: key, Value: &value}
+		if value == "" {
+			alteration.Op = kadm.DeleteConfig
+		}
+		alterations = append(alterations, alteration)
+	}
+	if _, err := kadm.NewClient(client).AlterTopicConfigs(c.t.Context(), alterations, orders); err != nil {
+		c.t.Fatal(err)
+	}
+	c.writes.Store(0)
+}

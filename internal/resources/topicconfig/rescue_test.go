@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package topicconfig_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+)
+
+// The record of these tests is a day old, so no retention of days deletes it now.
+const (
+	threeDays, sevenDays, thirtyDays = "259200000", "604800000", "2592000000"
+
+	setOutside = `Change of topic "orders" shortens a retention set outside Terraform`
+)
+
+// blocks has the two resources that write the retention of a topic.
+var blocks = map[string]func(configs) values{
+	typeName:   func(config configs) values { return declare(orders, config) },
+	wholeTopic: ofWholeTopic,
+}
+
+// rescued returns a resource that has written some configs, after an operator has set others on its topic with a record.
+func rescued(t *testing.T, resource string, written, byHand configs) (*fakeCluster, *acctest.Resource) {
+	t.Helper()
+	c, r := configWrite{resource: resource, from: blocks[resource](written)}.start(t)
+	c.changeByHand(byHand)
+	c.produce()
+	return c, r
+}
+
+func TestRepairOfARescueNeedsItsEntry(t *testing.T) {
+	for name, tt := range map[string]struct{ written, byHand, declared configs }{
+		"a retention":         {retention(sevenDays), retention(thirtyDays), retention(sevenDays)},
+		"no limit":            {retention(sevenDays), retention("-1"), retention(sevenDays)},
+		"a value between":     {retention(threeDays), retention(thirtyDays), retention(sevenDays)},
+		"a size":              {configs{"retention.bytes": "5000000"}, configs{"retention.bytes": "-1"}, configs{"retention.bytes": "5000000"}},
+		"compaction":          {configs{"cleanup.policy": "delete"}, configs{"cleanup.policy": "compact"}, configs{"cleanup.policy": "delete"}},
+		"a key that it lacks": {configs{}, retention(thirtyDays), retention(sevenDays)},
+	} {
+		for resource, block := range blocks {
+			t.Run(resource+"/"+name, func(t *testing.T) {
+				c, r := rescued(t, resource, tt.written, tt.byHand)
+
+				// The harness stores each refresh, as -refresh-only does.
+				for range 2 {
+					stop := c.tf.Plan(r, block(tt.declared)).Diagnostics.Stop(t, overwriteOfOrders)
+					for key, value := range tt.byHand {
+						stop.Expect(t, setOutside, `"`+key+`" = "`+value+`"`, "declare the present value")
+					}
+				}
+
+				plan := c.tf.Accepting(overwriteOfOrders).Plan(r, block(tt.declared))
+				plan.Diagnostics.Warning(t, setOutside).Expect(t, "Accepted by accept_risks: "+overwriteOfOrders)
+				c.tf.ApplyPlan(plan).NoErrors(t)
+				c.expectWrites(1)
+				expectNoNote(t, r)
+			})
+		}
+	}
+}
+
+func expectNoNote(t *testing.T, r *acctest.Resource) {
+	t.Helper()
+	var private map[string][]byte
+	if err := json.Unmarshal([]byte(cmp.Or(r.Private(), "{}")), &private); err != nil {
+		t.Fatal(err)
+	}
+	if note := string(private["entityconfig"]); strings.Contains(note, "last") {
+		t.Errorf("Private state has the note %s", note)
+	}
+}
+
+func TestDeclaredRescueStaysProtectedUntilItIsWritten(t *testing.T) {
+	for name, written := range map[string]configs{"a raised value": retention(threeDays), "a new key": {}} {
+		t.Run(name, func(t *testing.T) {
+			c, r := rescued(t, typeName, written, retention(thirtyDays))
+			c.tf.Empty(r, declare(orders, retention(thirtyDays)))
+			c.tf.Apply(r, declare(orders, configs{"retention.ms": thirtyDays, "segment.ms": twoDays})).None(t)
+			c.tf.Plan(r, declare(orders, retention(sevenDays))).Diagnostics.Stop(t, overwriteOfOrders)
+
+			c.tf.Apply(r, declare(orders, retention("-1"))).None(t)
+			c.tf.Apply(r, declare(orders, retention(sevenDays))).None(t)
+		})
+	}
+}
+
+func TestNoteEndsIfTheTopicHasItsValueAgain(t *testing.T) {
+	c, r := rescued(t, typeName, retention(sevenDays), retention(thirtyDays))
+	c.tf.Walk().Refresh(r).None(t)
+	c.changeByHand(retention(sevenDays))
+
+	c.tf.Empty(r, declare(orders, retention(sevenDays)))
+	if r.Private() != "" {
+		t.Errorf("Private state is %s", r.Private())
+	}
+}
+
+func TestNewResourceOrImportBlockFindsTheValueOfSomebodyElse(t *testing.T) {
+	c, shorter := startFake(t, retention(thirtyDays)), retention(sevenDays)
+	c.produce()
+	c.tf.Plan(c.tf.Resource(typeName), declare(orders, shorter)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
+
+	for resource, block := range blocks {
+		r, importing := c.tf.Resource(resource), c.tf.Walk()
+		importing.Import(r, orders).None(t)
+		importing.Plan(r, block(shorter)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
+
+		// For a later plan, the import is an earlier run.
+		c.tf.Plan(r, block(shorter)).Diagnostics.None(t)
+	}
+}
+
+func TestUnmanagedValueIsThatOfSomebodyElse(t *testing.T) {
+	c, r := configWrite{resource: typeName, outside: retention(thirtyDays), from: leaving("retention.*")}.start(t)
+	c.produce()
+	c.tf.Plan(r, declare(orders, retention(sevenDays))).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
+	expectNoNote(t, r)
+}
+
+func TestWriteOverAValueThatIsNoRescuePasses(t *testing.T) {
+	for name, tt := range map[string]struct{ written, byHand, declared configs }{
+		"its own value":         {retention(thirtyDays), nil, retention(threeDays)},
+		"a purge":               {retention(sevenDays), retention("1000"), retention(sevenDays)},
+		"a value below its own": {retention(thirtyDays), retention(sevenDays), retention(threeDays)},
+		"an inherited value":    {retention(threeDays), retention(""), retention(threeDays)},
+		"a longer value":        {retention(threeDays), retention(sevenDays), retention(thirtyDays)},
+		"another config":        {configs{"segment.ms": twoDays}, configs{"segment.ms": thirtyDays}, configs{"segment.ms": twoDays}},
+	} {
+		for resource, block := range blocks {
+			t.Run(resource+"/"+name, func(t *testing.T) {
+				c, r := rescued(t, resource, tt.written, tt.byHand)
+				c.tf.Apply(r, block(tt.declared)).None(t)
+				c.expectWrites(1)
+			})
+		}
+	}
+
+	t.Run("a topic without records", func(t *testing.T) {
+		c, r := configWrite{resource: typeName, from: declare(orders, retention(sevenDays))}.start(t)
+		c.changeByHand(retention(thirtyDays))
+		c.tf.Apply(r, declare(orders, retention(sevenDays))).None(t)
+	})
+}
+
+func TestWriteOnlyRetentionIsAlwaysTheResourcesOwn(t *testing.T) {
+	writeOnly := func(ms string, version int) values {
+		return values{"topic": orders, "sensitive_config_wo": retention(ms), "sensitive_config_wo_version": version}
+	}
+	c := startFake(t, retention("-1"))
+	c.produce()
+
+	r := c.tf.Resource(typeName)
+	c.tf.Apply(r, writeOnly(thirtyDays, 1))
+	c.tf.Apply(r, writeOnly(sevenDays, 2))
+	expectNoNote(t, r)
+	c.tf.Apply(r, declare(orders, retention(threeDays)))
+	c.expectWrites(3)
+}
+
+func TestStopShowsNoSensitiveRetention(t *testing.T) {
+	block := values{"topic": orders, "sensitive_config": retention(sevenDays)}
+	c, r := configWrite{resource: typeName, from: block}.start(t)
+	c.changeByHand(retention(thirtyDays))
+	c.produce()
+
+	if stop := c.tf.Plan(r, block).Diagnostics.Stop(t, overwriteOfOrders); stop.Contains(thirtyDays) || stop.Contains("30 days") {
+		t.Errorf("The error has the value: %s", stop)
+	}
+}
+
+func TestReplacementCountsAsItsUpdate(t *testing.T) {
+	for _, onDestroy := range []string{"reset", "keep"} {
+		t.Run(onDestroy, func(t *testing.T) {
+			block := func(ms string) values { return declare(orders, retention(ms)).With("on_destroy", onDestroy) }
+			c, r := configWrite{resource: typeName, from: block(thirtyDays)}.start(t)
+			c.produce()
+
+			own := c.tf.Walk().Replace(r, block(sevenDays))
+			own.Diagnostics.None(t)
+			c.tf.ApplyPlan(own).None(t)
+
+			c.changeByHand(retention(thirtyDays))
+			planning := c.tf.Walk()
+			planning.Refresh(r).None(t)
+			planning.Replace(r, block(sevenDays)).Diagnostics.Stop(t, overwriteOfOrders)
+		})
+	}
+}
+
+func TestApplyStopsAnUpdateForARescueAfterItsPlan(t *testing.T) {
+	for resource, block := range blocks {
+		t.Run(resource, func(t *testing.T) {
+			c, r := rescued(t, resource, retention(sevenDays), nil)
+			plan := c.tf.Plan(r, block(retention(threeDays)))
+			plan.Diagnostics.None(t)
+			c.changeByHand(retention(thirtyDays))
+
+			c.tf.ApplyPlan(plan).Stop(t, overwriteOfOrders).Expect(t, setOutside, "Nothing was written")
+			c.expectWrites(0)
+
+			// The retry has the present value in its state, and needs no refresh to stop.
+			c.tf.Walk().Plan(r, block(retention(threeDays))).Diagnostics.Stop(t, overwriteOfOrders)
+		})
+	}
+}
+
+func TestApplyDoesNotStopACreateForTheValueOfSomebodyElse(t *testing.T) {
+	c := startFake(t, nil)
+	c.produce()
+	plan := c.tf.Plan(c.tf.Resource(typeName), declare(orders, retention(sevenDays)))
+	c.changeByHand(retention(thirtyDays))
+
+	c.tf.ApplyPlan(plan).NoErrors(t)
+	c.expectWrites(1)
+}
+
+func TestErrorAboutLostRecordsSaysWhereThePresentValueComesFrom(t *testing.T) {
+	const hour, lost, remedy = "3600000", "data_loss:orders", "To keep the records, declare the present value"
+
+	c, r := configWrite{resource: typeName, from: declare(orders, retention(hour))}.start(t)
+	c.changeByHand(retention(thirtyDays))
+	c.produce()
+	c.tf.Plan(r, declare(orders, retention(hour))).Diagnostics.Stop(t, lost).Expect(t, "outside Terraform", `"retention.ms" = "2592000000"`, remedy)
+
+	c, r = rescued(t, typeName, configs{"cleanup.policy": "compact", "retention.ms": hour}, nil)
+	reset := c.tf.Plan(r, declare(orders, retention(hour))).Diagnostics.Stop(t, lost)
+	reset.Expect(t, `The change resets "cleanup.policy" = "compact" of topic "orders"`, remedy, `on_destroy = "keep"`)
+
+	c, r = rescued(t, typeName, retention(thirtyDays), nil)
+	if own := c.tf.Plan(r, declare(orders, retention(hour))).Diagnostics.Stop(t, lost); own.Contains(remedy) {
+		t.Errorf("The user has chosen this loss: %s", own)
+	}
+}

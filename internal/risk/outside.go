@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+)
+
+// keepsMore reports whether one value of a config lets Kafka keep records that another one does not.
+func keepsMore(key, value, than string) bool {
+	switch key {
+	case retentionMs, retentionBytes, minCompactionLag, tombstoneRetention:
+		return limitOf(value) > limitOf(than)
+	case cleanupPolicy:
+		lacks := func(item string) bool { return mayInclude(than, item) && !mayInclude(value, item) }
+		return lacks("delete") || lacks("compact")
+	default:
+		return value != than
+	}
+}
+
+// setOn returns the present value of a config on the level of an edit, and false if that level inherits it.
+func (c Inheritance) setOn(e Edit, key string) (string, bool) {
+	for _, id := range c.brokerIDs() {
+		layers := c.Brokers[id]
+		layers[TopicLevel] = c.Own
+		if value, isSet := layers[e.Level][key]; isSet && e.Reaches(id) && value != Unknown {
+			return value, true
+		}
+	}
+	return "", false
+}
+
+// replacesOutside reports whether an edit writes over a value that somebody else has set. An inherited value is nobody's,
+// and one that keeps no more than the resource's own is no rescue.
+func (c Inheritance) replacesOutside(e Edit, key string) bool {
+	last, isTracked := e.Last[key]
+	if !isTracked || !e.sets(key) {
+		return false
+	}
+	present, isSet := c.setOn(e, key)
+	return isSet && (last == nil || keepsMore(key, present, configset.Trim(*last)))
+}
+
+// keptValue is a present value that keeps records, and that the user may not mean to give up.
+type keptValue struct {
+	of Configured
+	// line declares the value. It is only the name of the config if the value must not be shown.
+	line string
+	// isReset is false if somebody else has set the value, and the plan writes another one.
+	isReset bool
+}
+
+// keptValues returns those that edits give up for an effect.
+func (c Inheritance) keptValues(effect Effect, edits []Edit) (values []keptValue) {
+	for _, config := range effect.configs {
+		for _, e := range edits {
+			isReset := slices.Contains(e.Reset, config.key)
+			if !isReset && !c.replacesOutside(e, config.key) {
+				continue
+			}
+
+			present, isSet := c.setOn(e, config.key)
+			line := ConfigChange{OfBroker: e.Level != TopicLevel}.name(config.key)
+			if !slices.ContainsFunc(c.allEdits(), func(e Edit) bool { return slices.Contains(e.Hidden, config.key) }) {
+				line = fmt.Sprintf("%q = %q", line, present)
+			}
+			if isSet && keepsMore(config.key, present, config.will) {
+				values = append(values, keptValue{c.objectOf(e), line, isReset})
+			}
+		}
+	}
+	return values
+}
+
+// keptValues returns those of all causes, each once.
+func (l Loss) keptValues() (values []keptValue) {
+	for _, c := range l.causes {
+		for _, value := range c.kept {
+			if !slices.Contains(values, value) {
+				values = append(values, value)
+			}
+		}
+	}
+	return values
+}
+
+// howToKeep returns a paragraph that says where the present values come from, and how to keep them. It is empty if the
+// user has chosen the loss. ifReset has further remedies for a reset.
+func (l Loss) howToKeep(ifReset string) string {
+	values := l.keptValues()
+	if len(values) == 0 {
+		return ""
+	}
+
+	var sentences []string
+	for _, v := range values {
+		if v.isReset {
+			sentences = append(sentences, fmt.Sprintf("The change resets %s of %s.", v.line, v.of.Title))
+		} else {
+			sentences = append(sentences, fmt.Sprintf(
+				"Terraform has no record of writing %s to %s, so it was probably set outside Terraform.", v.line, v.of.Title))
+		}
+	}
+
+	sentences = append(sentences, "To keep the records, declare the present value for only this instance of its resource.")
+	if slices.ContainsFunc(values, func(v keptValue) bool { return v.isReset }) {
+		sentences = append(sentences, ifReset+`If you destroy a config resource, first apply on_destroy = "keep" to it. `+
+			"If you only renamed it, add a moved block.")
+	}
+	return "\n\n" + strings.Join(sentences, " ")
+}
