@@ -24,6 +24,8 @@ func (d Declared) name(key string) string { return ConfigChange{OfBroker: d.OfBr
 
 // Slips returns the findings about a new retention that Kafka accepts, and that is seldom meant. They leave out the
 // values, because Terraform may hide them.
+//
+// Their risk is UnreadDataLoss, so that an entry for records that were read accepts no slip.
 func (d Declared) Slips() []Finding {
 	findings := append(d.wrongUnit(), d.zeroRetention()...)
 	if d.onlyCompacts() {
@@ -40,22 +42,29 @@ func (d Declared) onlyCompacts() bool {
 	return configset.ListContains(policy, "compact") && !configset.ListContains(policy, "delete")
 }
 
-// wrongUnit finds a number that looks like days, hours or seconds. Whole seconds are often meant, unless they are also
-// whole days in seconds.
+// wrongUnit finds a number that looks like days, hours or seconds. Whole minutes are meant, unless they are also whole
+// years in seconds. So are most whole seconds, unless they are also whole days in seconds.
 func (d Declared) wrongUnit() []Finding {
-	const secondsOfDay = 86400
+	const secondsOfDay, secondsOfYear, mostDays = 86400, 365 * 86400, 3660
 
 	key := d.name(retentionMs)
 	was, _ := configset.Integer(d.Present[key])
 	ms, _ := configset.Integer(d.Values[key])
-	if ms == was || ms <= 0 || ms >= time.Hour.Milliseconds() || ms%time.Minute.Milliseconds() == 0 {
+	isShort, isDays := ms < time.Hour.Milliseconds(), ms%secondsOfDay == 0 && ms <= mostDays*secondsOfDay
+	isMinutes := ms%time.Minute.Milliseconds() == 0 && ms%secondsOfYear != 0
+	if ms == was || ms <= 0 || isMinutes || !isShort && !isDays {
 		return nil
 	}
 
-	finding := Harm(DataLoss, d.Object, fmt.Sprintf("Retention may have the wrong unit for %s", d.Title), fmt.Sprintf(
-		"The planned %s of %s is less than an hour, because its unit is milliseconds. Kafka can delete records soon after they are written. "+
-			"If you meant days, hours or seconds, convert the value to milliseconds.", key, d.Title))
-	if ms%time.Second.Milliseconds() == 0 && ms%secondsOfDay != 0 {
+	detail := "The planned %s of %s is less than an hour, because its unit is milliseconds. Kafka can delete records soon after they are written. " +
+		"If you meant days, hours or seconds, convert the value to milliseconds."
+	if !isShort {
+		detail = "The planned %s of %s looks like a number of seconds, but its unit is milliseconds. Kafka would keep records for less than 4 days. " +
+			"If you meant seconds, multiply the value by 1000."
+	}
+
+	finding := Harm(UnreadDataLoss, d.Object, fmt.Sprintf("Retention may have the wrong unit for %s", d.Title), fmt.Sprintf(detail, key, d.Title))
+	if ms%time.Second.Milliseconds() == 0 && !isDays {
 		finding = Note("Retention may have the wrong unit", finding.Detail)
 	}
 	return []Finding{finding}
@@ -75,7 +84,7 @@ func (d Declared) zeroRetention() []Finding {
 		return nil
 	}
 
-	return []Finding{Harm(DataLoss, d.Object, fmt.Sprintf("Retention keeps no records for %s", d.Title), fmt.Sprintf(
+	return []Finding{Harm(UnreadDataLoss, d.Object, fmt.Sprintf("Retention keeps no records for %s", d.Title), fmt.Sprintf(
 		"With the planned %s of %s, the cleanup policy delete removes records soon after they are written. If you meant no limit, write -1.",
 		strings.Join(keys, " and "), d.Title))}
 }
@@ -101,6 +110,6 @@ func (d Declared) NoLongerDeclared(keys []string) Finding {
 	if len(purges) == 0 {
 		return Note(summary, cause+"\n\n"+toStay+" To reset all configs of the topic instead, "+toReset)
 	}
-	return Harm(DataLoss, d.Object, summary, fmt.Sprintf("%s With its %s, Kafka goes on to delete records soon after they are written.\n\n"+
+	return Harm(UnreadDataLoss, d.Object, summary, fmt.Sprintf("%s With its %s, Kafka goes on to delete records soon after they are written.\n\n"+
 		"To end that and reset all configs of the topic, %s %s", cause, strings.Join(purges, " and "), toReset, toStay))
 }

@@ -23,7 +23,7 @@ func declaring(declared, present string) Declared {
 }
 
 func TestSlips(t *testing.T) {
-	const stops = "data_loss:orders"
+	const stops = "unread_data_loss:orders"
 
 	for _, c := range []struct{ declared, present, want string }{
 		{"retention.ms=0", "", stops},
@@ -36,6 +36,17 @@ func TestSlips(t *testing.T) {
 		{"log.retention.ms=168", "", stops},
 		{"retention.ms=7 cleanup.policy=compact,delete", "", stops},
 
+		{"retention.ms=7776000", "", stops},   // 90 days
+		{"retention.ms=31536000", "", stops},  // a year
+		{"retention.ms=157680000", "", stops}, // 5 years, which are whole minutes too
+		{"retention.ms=316224000", "", stops}, // 3,660 days
+		{"retention.ms=316310400", "", ""},    // 3,661 days
+		{"retention.ms=473040000", "", ""},    // 15 years
+		{"retention.ms=86400000", "", ""},     // a day, or 1,000 days in seconds
+		{"retention.ms=2160000", "", ""},      // 36 minutes, or 25 days in seconds
+		{"retention.ms=3601000", "", ""},
+		{"retention.ms=31536000000", "", ""},
+		{"retention.ms=31536000", "retention.ms=31536000", ""},
 		{"retention.ms=30000", "", "note"},
 		{"retention.ms=0 cleanup.policy=compact", "", "note"},
 		{"log.retention.ms=7 log.cleanup.policy=compact", "", "note"},
@@ -54,9 +65,9 @@ func TestSlips(t *testing.T) {
 
 func TestOnlyAPurgeThatStaysIsARisk(t *testing.T) {
 	for _, c := range []struct{ values, key, want string }{
-		{"retention.ms=3600000", retentionMs, "data_loss:orders"},
-		{"retention.ms=0", retentionMs, "data_loss:orders"},
-		{"retention.bytes=1048576", retentionBytes, "data_loss:orders"},
+		{"retention.ms=3600000", retentionMs, "unread_data_loss:orders"},
+		{"retention.ms=0", retentionMs, "unread_data_loss:orders"},
+		{"retention.bytes=1048576", retentionBytes, "unread_data_loss:orders"},
 		{"retention.ms=3600001", retentionMs, "note"},
 		{"retention.ms=-1", retentionMs, "note"},
 		{"retention.bytes=1048577", retentionBytes, "note"},

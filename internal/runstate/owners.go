@@ -26,7 +26,10 @@ func (r *Run) change(key Key, change func(m *Managed)) {
 		change(m)
 
 		if r.Command.spansPlans {
-			*m = Managed{IsWritten: m.IsWritten, IsReset: m.IsReset, AddedKeys: m.AddedKeys, isRebalanced: m.isRebalanced, writing: m.writing}
+			*m = Managed{
+				IsWritten: m.IsWritten, IsReset: m.IsReset, IsReleased: m.IsReleased,
+				AddedKeys: m.AddedKeys, isRebalanced: m.isRebalanced, writing: m.writing,
+			}
 		}
 	})
 }
@@ -35,7 +38,7 @@ func (r *Run) change(key Key, change func(m *Managed)) {
 // plans, an earlier apply has written the object, not this one.
 func (r *Run) forgetEarlierApply(m *Managed) {
 	if r.Command.spansPlans {
-		m.IsWritten, m.IsReset = false, false
+		m.IsWritten, m.IsReset, m.IsReleased = false, false, false
 	}
 }
 
@@ -128,6 +131,9 @@ func (r *Run) MarkWritten(key Key) { r.change(key, func(m *Managed) { m.IsWritte
 
 // MarkReset sets Managed.IsReset.
 func (r *Run) MarkReset(key Key) { r.change(key, func(m *Managed) { m.IsReset = true }) }
+
+// MarkReleased sets Managed.IsReleased.
+func (r *Run) MarkReleased(key Key) { r.change(key, func(m *Managed) { m.IsReleased = true }) }
 
 // MarkImported sets Managed.IsImported.
 func (r *Run) MarkImported(key Key) { r.change(key, func(m *Managed) { m.IsImported = true }) }

@@ -199,11 +199,12 @@ func TestLaterPlanOfOneProcessForgetsAReset(t *testing.T) {
 		run := new(Run)
 		run.Command.SawConfigure(t.Context(), new(Command), &tfprotov6.ConfigureProviderRequest{})
 		run.MarkReset(orders)
-		if !run.Managed(orders).IsReset {
+		run.MarkReleased(orders)
+		if m := run.Managed(orders); !m.IsReset || !m.IsReleased {
 			t.Errorf("The apply before %s does not know its reset", name)
 		}
 
-		if plan(run); run.Managed(orders).IsReset {
+		if plan(run); run.Managed(orders).IsReset || run.Managed(orders).IsReleased {
 			t.Errorf("After %s, the reset of an earlier apply still counts", name)
 		}
 	}

@@ -100,7 +100,7 @@ func (r *Run) verdict(w Write, f risk.Finding) diag.Diagnostic {
 	case f.IsSkipped(), fails && f.IsDenied:
 		return diag.NewWarningDiagnostic(notCheckedSummary, f.Detail)
 	case fails && w.MustGoOn:
-		f.Detail += "\n\nThe apply does not stop for this, because it has reset the former configs of the object already."
+		f.Detail += "\n\nThe apply does not stop for this, because it has destroyed a resource of the object already."
 		return r.warning(f)
 	case fails:
 		return stop(f, w.whyStopped()+" "+r.howToAccept(f))

@@ -38,6 +38,8 @@ type Managed struct {
 	IsWritten bool
 	// IsReset: the destroy of a resource has reset configs of the object in this apply.
 	IsReset bool
+	// IsReleased: this apply has destroyed a resource of the object, whether or not that has changed the object.
+	IsReleased bool
 	// IsImported: a resource has imported the object in this plan.
 	IsImported bool
 	// AddedKeys are the configs that the platform has set on a topic that this process has created.

@@ -81,12 +81,11 @@ func stop(f risk.Finding, remedy string) diag.Diagnostic {
 	return riskError{diag.NewErrorDiagnostic(f.Summary, f.Detail+"\n\n"+remedy+"\n\nRisk: "+f.ID()), f.ID()}
 }
 
-// StopsForLoss reports whether there is an error about lost records of an object. Its entry also accepts data_loss.
-func StopsForLoss(diags diag.Diagnostics, object string) bool {
-	read, unread := risk.Finding{Risk: risk.DataLoss, Object: object}, risk.Finding{Risk: risk.UnreadDataLoss, Object: object}
+// StopsFor reports whether there is an error with the ID of a finding, so that its entry also accepts that finding.
+func StopsFor(diags diag.Diagnostics, f risk.Finding) bool {
 	return slices.ContainsFunc(diags, func(d diag.Diagnostic) bool {
 		stopped, _ := d.(riskError)
-		return stopped.id == read.ID() || stopped.id == unread.ID()
+		return stopped.id == f.ID()
 	})
 }
 

@@ -23,7 +23,7 @@ func TestRetentionThatIsSeldomMeant(t *testing.T) {
 		"days in seconds": {configs{"log.retention.ms": "2592000"}, wrongUnit},
 	} {
 		onEachFakeEntity(t, name, func(t *testing.T, b *fakeBroker, entity acctest.Entity) {
-			r, config, risk := b.Resource(typeName), declare(entity, c.config), "data_loss:"+objectOf(entity)
+			r, config, risk := b.Resource(typeName), declare(entity, c.config), "unread_data_loss:"+objectOf(entity)
 			b.Plan(r, config).Diagnostics.Stop(t, risk).Expect(t, c.says, entity.String())
 
 			b.Apply(r, declare(entity, nil))

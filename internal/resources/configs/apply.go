@@ -240,8 +240,12 @@ func (o *operation) store(ctx context.Context, change configset.Change) error {
 	return err
 }
 
-// send sends the write unless its validation or its last check fails.
+// send sends the write unless its validation or one of its last checks fails.
 func (o *operation) send(ctx context.Context, planned Planned) error {
+	if err := o.recheckSlips(ctx, planned.Change); err != nil {
+		return err
+	}
+
 	at, warnings, err := o.Rules.ValidateWrite(ctx, planned)
 	o.diags.Append(warnings...)
 	if err == nil {

@@ -228,7 +228,7 @@ type operation struct {
 	reported []string
 	// resets are the keys that the validated or written change resets.
 	resets []string
-	// current has the configs of the entity once a plan has read them.
+	// current has the configs of the entity once a plan has read them. In an update, it has at least those of the write.
 	current *kafkaapi.EntityConfigs
 	diags   diag.Diagnostics
 }

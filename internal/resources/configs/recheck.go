@@ -92,6 +92,7 @@ func (o *operation) recheckChange(ctx context.Context, change configset.Change) 
 	}
 	present, isReviewed := o.readUnreviewed(ctx, change)
 	checking.Wait()
+	o.current = &present
 
 	write := pendingWrite{change: change, present: present, kind: runstate.Untracked}
 	switch {

@@ -288,10 +288,15 @@ func (r *Resource[M, P]) Delete(ctx context.Context, req resource.DeleteRequest,
 	resp.Diagnostics.Append(req.State.Get(ctx, state)...)
 	ctx, cancel := shared.WithTimeout(ctx, state.Common().Timeouts.Delete, shared.DefaultTimeout, &resp.Diagnostics)
 	defer cancel()
-	if resp.Diagnostics.HasError() || state.Common().OnDestroy.ValueString() == destroyKeep {
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	entity, _ := state.Entity()
+	if state.Common().OnDestroy.ValueString() == destroyKeep {
+		r.part.Run.MarkReleased(claimed(entity))
+		return
+	}
+
 	refreshed := shared.Refreshed(ctx, r.part.Run, r.Type, req.State, *state, func(m M) runstate.Key {
 		entity, _ := P(&m).Entity()
 		return claimed(entity)
@@ -303,7 +308,9 @@ func (r *Resource[M, P]) Delete(ctx context.Context, req resource.DeleteRequest,
 	if diags.HasError() {
 		state.SetValues(kept)
 		resp.Diagnostics.Append(resp.State.Set(ctx, state)...)
+		return
 	}
+	r.part.Run.MarkReleased(claimed(entity))
 }
 
 // Read refreshes the configs.

@@ -3,7 +3,10 @@
 package configs
 
 import (
+	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -17,22 +20,52 @@ import (
 )
 
 // CheckSlips reports a retention or a cleanup policy that Kafka accepts, and that is seldom meant. present has the values
-// that the entity is known to have. found has the results of the other checks, so that one loss has one error.
+// that the entity is known to have. found has the results of the other checks, so that one entry has one error.
 func (p *Part) CheckSlips(r Request, present map[string]string, found diag.Diagnostics) diag.Diagnostics {
+	slips := r.slips(present)
+	for i, slip := range slips {
+		if isUnnamed(r.Entity) || runstate.StopsFor(found, slip) {
+			slips[i] = slip.WithoutRisk()
+		}
+	}
+	return append(p.Run.ReportInPlan(slips...), p.warnEmptyPolicy(r, present)...)
+}
+
+// RecheckSlips is the check of the retention right before a write, because its plan may not have known the name or the
+// value. A create goes on after a destroy of the same apply, because a stop would leave the object bare.
+func (p *Part) RecheckSlips(ctx context.Context, r Request, present map[string]string) diag.Diagnostics {
+	object := p.Run.Managed(claimed(r.Entity))
+	return p.Run.RecheckRisks(ctx, runstate.Write{
+		Kind:     runstate.Untracked,
+		Findings: r.slips(present),
+		Effect:   r.Written,
+		MustGoOn: r.Creates && (object.IsReset || object.IsReleased),
+	})
+}
+
+// recheckSlips is RecheckSlips for the values that a change writes.
+func (o *operation) recheckSlips(ctx context.Context, change configset.Change) error {
+	declared := configset.Change{Set: o.Config.desired().Config}
+	unwritten := declared.Only(without(declared.Keys(), slices.Collect(maps.Keys(change.Set))))
+
+	var stored map[string]string
+	if o.current != nil {
+		stored = o.current.OwnValues()
+	}
+	if o.diags.Append(o.RecheckSlips(ctx, o.Request, unwritten.AppliedTo(stored))...); o.diags.HasError() {
+		return errStopped
+	}
+	return nil
+}
+
+func (r Request) slips(present map[string]string) []risk.Finding {
 	declared := risk.Declared{
 		Configured: risk.Configured{Object: riskcheck.Object(r.Entity), Title: plannedObject(r.Entity)},
 		OfBroker:   r.Entity.Type != kafkaapi.EntityTopic,
 		Values:     r.Config.desired().Config,
 		Present:    present,
 	}
-
-	slips := declared.Slips()
-	if isUnnamed(r.Entity) || runstate.StopsForLoss(found, declared.Object) {
-		for i, slip := range slips {
-			slips[i] = slip.WithoutRisk()
-		}
-	}
-	return append(p.Run.ReportInPlan(slips...), p.warnEmptyPolicy(r, present)...)
+	return declared.Slips()
 }
 
 // warnEmptyPolicy warns of an empty cleanup policy, which modules produce from an empty default or an empty cell of a table.

@@ -56,7 +56,7 @@ func expectFormerConfigs(t *testing.T, diags acctest.Diagnostics, names string) 
 	}
 	got := diags[0]
 	if strings.Contains(names, "retention.ms") {
-		diags.Stop(t, "data_loss:orders")
+		diags.Stop(t, "unread_data_loss:orders")
 	} else if !got.Warning || got.Contains("Risk:") {
 		t.Errorf("It is no note: %s", got)
 	}
@@ -74,7 +74,7 @@ func TestEveryPlanNamesTheConfigsThatAreNoLongerDeclared(t *testing.T) {
 			tf.Apply(r, purged)
 			expectFormerConfigs(t, tf.Plan(r, reverted).Diagnostics, "compression.type, retention.ms")
 
-			accepting := tf.Accepting("data_loss:orders")
+			accepting := tf.Accepting("unread_data_loss:orders")
 			plan := accepting.Plan(r, reverted)
 			plan.Expect(t, acctest.NoOp, "config", purged["config"])
 			plan.Diagnostics.OneWarning(t).Expect(t, noLongerDeclared, "Accepted by accept_risks:")
@@ -105,7 +105,7 @@ func TestOnlyAPurgeThatIsNoLongerDeclaredStopsThePlan(t *testing.T) {
 			tf, r := applyToFake(t, reverted.With("config", tt.config))
 
 			if said := tf.Plan(r, reverted).Diagnostics; tt.stops {
-				said.Stop(t, "data_loss:orders").Expect(t, noLongerDeclared, "goes on to delete records")
+				said.Stop(t, "unread_data_loss:orders").Expect(t, noLongerDeclared, "goes on to delete records")
 			} else {
 				said.OneWarning(t).Expect(t, noLongerDeclared)
 			}
@@ -164,7 +164,7 @@ func TestWhichUnmanagedKeysEndTheWarningAboutFormerConfigs(t *testing.T) {
 func TestAppliedStarKeepsTheWarningAboutFormerConfigs(t *testing.T) {
 	tf, r := applyToFake(t, purged)
 	block := reverted.With("unmanaged_keys", []string{"*"})
-	tf.Accepting("data_loss:orders").Apply(r, block)
+	tf.Accepting("unread_data_loss:orders").Apply(r, block)
 
 	expectFormerConfigs(t, tf.Plan(r, block).Diagnostics, "compression.type, retention.ms")
 }
@@ -192,7 +192,7 @@ func TestConfigsThatWereNeverDeclaredAreNotNamed(t *testing.T) {
 func TestApplyDoesNotRepeatTheWarningAboutFormerConfigs(t *testing.T) {
 	tf, r := applyToFake(t, purged)
 
-	plan := tf.Accepting("data_loss:orders").Plan(r, reverted.With("deletion_protection", false))
+	plan := tf.Accepting("unread_data_loss:orders").Plan(r, reverted.With("deletion_protection", false))
 	plan.Diagnostics.OneWarning(t).Expect(t, noLongerDeclared)
 	tf.ApplyPlan(plan).None(t)
 }

@@ -99,6 +99,10 @@ func (r *Resource) deleteTopic(ctx context.Context, f former, id string) diag.Di
 		}
 		diags.AddError(fmt.Sprintf("Cannot delete topic %q", f.Name), diagnostics.Explain(err, remedy))
 	}
+
+	if !diags.HasError() {
+		r.run.MarkReleased(runstate.ConfigsKey(kafkaapi.Topic(f.Name)))
+	}
 	return diags
 }
 
@@ -201,7 +205,7 @@ func (r *Resource) createTopic(
 			return exists && !problems.HasError()
 		})
 	})
-	request.Creates, request.NewTopic = true, true
+	request.NewTopic = true
 	readAgain(ctx, func() bool {
 		values, more = r.configs.Apply(ctx, request)
 		return !values.Config.IsUnknown() && !more.HasError()

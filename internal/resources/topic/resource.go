@@ -163,6 +163,11 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	}
 
 	request := configsOf(config, plan, model{}, resp.Private, resp.Private)
+	request.Creates = true
+	if resp.Diagnostics.Append(r.configs.RecheckSlips(ctx, request, nil)...); resp.Diagnostics.HasError() {
+		return
+	}
+
 	result, fields, diags := r.createTopic(limited, config.topic(), plan.replicaFields, request)
 	resp.Diagnostics.Append(diags...)
 	if diags.HasError() {

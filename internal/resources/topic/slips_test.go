@@ -35,8 +35,8 @@ func TestRetentionThatIsSeldomMeant(t *testing.T) {
 				config := reverted.With("name", topic).With("config", tt.config)
 				applying := tf
 				if tt.stops {
-					tf.Plan(r, config).Diagnostics.Stop(t, "data_loss:"+topic).Expect(t, tt.says)
-					applying = tf.Accepting("data_loss:" + topic)
+					tf.Plan(r, config).Diagnostics.Stop(t, "unread_data_loss:"+topic).Expect(t, tt.says)
+					applying = tf.Accepting("unread_data_loss:" + topic)
 				}
 				applying.Apply(r, config).Warning(t, tt.says)
 
@@ -71,6 +71,6 @@ func TestZeroRetentionStopsARenameOnce(t *testing.T) {
 	tf, r := applyToFake(t, open)
 
 	renamed := open.With("name", "new").With("config", values{"retention.ms": "0"})
-	tf.Plan(r, renamed).Diagnostics.Stop(t, "data_loss:new").Expect(t, keepsNoRecords)
-	tf.Accepting("data_loss:new").Apply(r, renamed)
+	tf.Plan(r, renamed).Diagnostics.Stop(t, "unread_data_loss:new").Expect(t, keepsNoRecords)
+	tf.Accepting("unread_data_loss:new").Apply(r, renamed)
 }

@@ -35,7 +35,7 @@ func TestWhichRetentionsLookLikeAnotherUnit(t *testing.T) {
 			case warns:
 				expectFolded(t, got, wrongUnit)
 			case stops:
-				got.Stop(t, "data_loss:orders")
+				got.Stop(t, "unread_data_loss:orders")
 			}
 			if facts, _, _ := strings.Cut(got[0].Detail, "To make the change"); strings.Contains(facts, value) {
 				t.Errorf("The message has the value: %s", got)
@@ -44,7 +44,7 @@ func TestWhichRetentionsLookLikeAnotherUnit(t *testing.T) {
 	}
 
 	zero := tf.Plan(tf.Resource(typeName), declare(orders, configs{"retention.ms": "0"}))
-	zero.Diagnostics.Stop(t, "data_loss:orders").Expect(t, "Retention keeps no records")
+	zero.Diagnostics.Stop(t, "unread_data_loss:orders").Expect(t, "Retention keeps no records")
 }
 
 func TestEachWriteOfARetentionStopsForItsUnit(t *testing.T) {
@@ -93,6 +93,6 @@ func TestReplacedTopicHasTheFindingAboutTheUnit(t *testing.T) {
 	for _, replaced := range []values{config.With("name", "next"), config.With("partitions", 1)} {
 		aboutTheUnit(t, tf.Plan(r, replaced)).None(t)
 		aboutTheUnit(t, tf.Plan(r, replaced.With("config", configs{"retention.ms": "30000"}))).OneWarning(t)
-		aboutTheUnit(t, tf.Plan(r, replaced.With("config", configs{"retention.ms": "7"}))).Stop(t, fmt.Sprint("data_loss:", replaced["name"]))
+		aboutTheUnit(t, tf.Plan(r, replaced.With("config", configs{"retention.ms": "7"}))).Stop(t, fmt.Sprint("unread_data_loss:", replaced["name"]))
 	}
 }

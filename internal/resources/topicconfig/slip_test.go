@@ -71,7 +71,7 @@ func (s slip) expectLoss(t *testing.T, summary string, texts ...string) {
 	}
 
 	tf, r := s.start(t)
-	id, texts := "data_loss:"+object, append(texts, s.names)
+	id, texts := "unread_data_loss:"+object, append(texts, s.names)
 	withSummary(t, tf.Plan(r, s.config), summary).Stop(t, id).Expect(t, texts...)
 	withSummary(t, tf.Accepting(id).Plan(r, s.config), summary).OneWarning(t).Expect(t, append(texts, "Accepted by accept_risks: "+id)...)
 	withSummary(t, tf.ApplyWalk().Plan(r, s.config), summary).None(t)

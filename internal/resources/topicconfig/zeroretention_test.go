@@ -53,15 +53,16 @@ func TestRetentionOfACompactedTopicIsOnlyAWarning(t *testing.T) {
 			return withSummary(t, tf.Plan(tf.Resource(typeName), declare(orders, configs{"retention.ms": value, "cleanup.policy": policy})), summary)
 		}
 		expectFolded(t, plan("compact"), summary+` for topic "orders"`)
-		plan("compact,delete").Stop(t, "data_loss:orders")
+		plan("compact,delete").Stop(t, "unread_data_loss:orders")
 	}
 }
 
-func TestRetentionThatDeletesRecordsHasOneError(t *testing.T) {
+func TestEntryForRecordsThatWereReadAcceptsNoSlip(t *testing.T) {
 	c := startFake(t, configs{"retention.ms": "-1"})
 	c.produce()
+	r, zero := c.importOrders(), declare(orders, configs{"retention.ms": "0"})
 
-	said := c.tf.Plan(c.importOrders(), declare(orders, configs{"retention.ms": "0"})).Diagnostics
-	said.Stop(t, "data_loss:orders").Expect(t, `Records of topic "orders" will be deleted`)
-	said.Warning(t, "Retention keeps no records").Expect(t, "write -1")
+	c.tf.Plan(r, zero).Diagnostics.Errors().Expect(t, "Risk: data_loss:orders", "Risk: "+slipOfOrders)
+	c.tf.Accepting("data_loss:orders").Plan(r, zero).Diagnostics.Stop(t, slipOfOrders).Expect(t, "Retention keeps no records", "write -1")
+	c.tf.Accepting(slipOfOrders).Apply(r, zero)
 }
