@@ -85,6 +85,8 @@ type Edit struct {
 	// Last has the values that the resource last wrote or imported for the configs that it sets, nil if there is none.
 	// A config without an entry never has a value of somebody else.
 	Last map[string]*string
+	// IsTainted says that the edit is the destroy of a tainted resource, which gets no new configuration.
+	IsTainted bool
 	// Request is the request to plan a resource that made the edit.
 	Request string
 }

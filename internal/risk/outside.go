@@ -55,8 +55,12 @@ type keptValue struct {
 	isReset bool
 }
 
-// keptValues returns those that edits give up for an effect.
+// keptValues returns those that edits give up for an effect. The stop of a tainted resource has a remedy of its own.
 func (c Inheritance) keptValues(effect Effect, edits []Edit) (values []keptValue) {
+	if c.Planned.IsTainted {
+		return nil
+	}
+
 	for _, config := range effect.configs {
 		for _, e := range edits {
 			isReset := slices.Contains(e.Reset, config.key)

@@ -22,8 +22,9 @@ type Configs struct {
 	Change configset.Change
 	// Reported are the resets that the resource itself reports as risk.Overwrite.
 	Reported []string
-	// Last is that of risk.Edit, with the names of the entity.
-	Last map[string]*string
+	// Last and IsTainted are those of risk.Edit. Last has the names of the entity.
+	Last      map[string]*string
+	IsTainted bool
 	// Assumed counts as made before Change, and is not judged. Only an apply has it.
 	Assumed configset.Change
 	// Written has the earlier writes of the apply. It is nil in a plan.
@@ -59,7 +60,7 @@ func (c Configs) explain(err error) risk.Reason {
 
 // edit returns the change as that of one level.
 func (c Configs) edit() risk.Edit {
-	edit := risk.Edit{Set: risk.Values{}, Last: map[string]*string{}, Request: c.Request}
+	edit := risk.Edit{Set: risk.Values{}, Last: map[string]*string{}, IsTainted: c.IsTainted, Request: c.Request}
 	if id, isNamed := c.Entity.BrokerID(); isNamed {
 		edit.Level, edit.Broker = risk.BrokerLevel, id
 	} else if c.Entity == kafkaapi.ClusterDefault() {

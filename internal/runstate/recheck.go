@@ -49,10 +49,12 @@ const (
 	ComputedMoves
 	// Minimum writes min.insync.replicas. A partition may have lost its leader since the plan.
 	Minimum
+	// Tainted is the destroy of a tainted resource, which Terraform does not ask the provider to plan.
+	Tainted
 )
 
 // showsAccepted reports whether the accepted risks of such a write are warnings, because no plan has shown them.
-func (k WriteKind) showsAccepted() bool { return k == Drift || k == Untracked || k == Minimum }
+func (k WriteKind) showsAccepted() bool { return k == Drift || k == Untracked || k == Minimum || k == Tainted }
 
 // RecheckRisks is the check right before a write. After an error, the resource must not make it.
 func (r *Run) RecheckRisks(ctx context.Context, w Write) (diags diag.Diagnostics) {
@@ -119,6 +121,9 @@ func (w Write) whyStopped() string {
 	switch w.Kind {
 	case Drift:
 		return "They were changed outside Terraform since the last refresh. " + effect + review
+	case Tainted:
+		return "The resource is tainted, so its replacement resets these configs, and no plan can check that. " + effect +
+			" To keep them, run terraform state rm ADDRESS for only this instance, and review the next plan."
 	case ComputedMoves:
 		return "The provider stops the moves that this apply has computed. " + effect +
 			" Plan again. If that plan does not show the risk, add the topic to keep, or the broker to cordoned."

@@ -147,6 +147,7 @@ func (p *Part) Destroy(ctx context.Context, r Request) (Values, diag.Diagnostics
 	next, diags := shared.ReadPrivate[successor](ctx, r.Private, successorKey)
 	o.diags.Append(diags...)
 	o.diags.Append(shared.WritePrivate(ctx, r.Remember, successorKey, successor{})...) // a failed destroy keeps its private state
+	o.isTainted = next.Tainted
 	change, kept := o.destroyChange(next)
 	if o.diags.HasError() || change.Empty() && len(kept) == 0 {
 		return o.State, o.diags

@@ -185,8 +185,8 @@ type Planned struct {
 	Replicas int
 	// ReloadStores is that of the Request.
 	ReloadStores bool
-	// Destroys: the change is that of a destroy.
-	Destroys bool
+	// Destroys: the change is that of a destroy. IsTainted: that of a tainted resource.
+	Destroys, IsTainted bool
 	// Incomplete: a part of the configuration is not known until the apply, so only risks can be checked. Values
 	// of the change may be risk.Unknown.
 	Incomplete bool
@@ -218,6 +218,8 @@ type operation struct {
 	doing verb
 	// planning: nothing is written.
 	planning bool
+	// isTainted: the destroy is that of a tainted resource, which no plan has judged.
+	isTainted bool
 	// remembered is the private state, prior the state.
 	remembered private
 	prior      configset.State

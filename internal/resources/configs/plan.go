@@ -30,9 +30,7 @@ import (
 func (p *Part) PlanCreate(ctx context.Context, r Request) (Values, diag.Diagnostics) {
 	o := p.begin(ctx, r, creating, true)
 	o.claim()
-	if r.Creates {
-		o.diags.Append(noteSuccessor(ctx, r)...)
-	}
+	o.diags.Append(noteSuccessor(ctx, r)...)
 	if !o.diags.HasError() {
 		o.checkCreate(ctx)
 	}
@@ -354,7 +352,7 @@ func (o *operation) planned(change configset.Change) Planned {
 	return Planned{
 		Entity: o.Entity, Change: change, Declared: declared, Plain: slices.DeleteFunc(change.Keys(), isNotPlain), Reported: reported,
 		Last: o.lastOf(change), Secrets: o.Config.secrets(), Hidden: hiddenKeys(o.Config, o.State),
-		Validation: o.Run.PlanValidation, Replicas: o.Replicas, Destroys: o.doing == destroying,
+		Validation: o.Run.PlanValidation, Replicas: o.Replicas, Destroys: o.doing == destroying, IsTainted: o.isTainted,
 		ReloadStores: o.ReloadStores && o.doing == updating,
 	}
 }

@@ -108,6 +108,9 @@ func (o *operation) recheckChange(ctx context.Context, change configset.Change) 
 		if len(drifted) > 0 {
 			write.kind, afterWrite = runstate.Drift, runstate.Replaced(claimed(o.Entity), o.valueLines(drifted, present))
 		}
+		if o.isTainted {
+			write.kind = runstate.Tainted
+		}
 	}
 
 	diags, err := o.admit(ctx, write)
@@ -148,9 +151,9 @@ func (o *operation) unreviewed(change configset.Change, present kafkaapi.EntityC
 	}
 	drifted, untracked = configset.Unreviewed(change.Only(without(change.Keys(), throttles)), seen, own, o.unmanagedInState())
 
-	// A null element may have been unknown, and then the plan has not shown the reset of a retention.
+	// The plan has not judged the reset of a retention if the resource is tainted, or if a null element was unknown.
 	for _, key := range without(change.Delete, slices.Concat(drifted, untracked)) {
-		if o.doing == updating && isNullElement(o.Config.Config, key) && risk.Concerns(risk.DataLoss, []string{key}) {
+		if (o.isTainted || o.doing == updating && isNullElement(o.Config.Config, key)) && risk.Concerns(risk.DataLoss, []string{key}) {
 			untracked = append(untracked, key)
 		}
 	}

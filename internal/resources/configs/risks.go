@@ -18,15 +18,16 @@ import (
 // Risks returns the change as the risk checks need it.
 func (p Planned) Risks(ctx context.Context) riskcheck.Configs {
 	return riskcheck.Configs{
-		Entity:   p.Entity,
-		Change:   p.Change,
-		Reported: p.Reported,
-		Last:     p.Last,
-		Assumed:  p.Assumed,
-		Written:  p.Written,
-		Hidden:   p.Hidden,
-		Secrets:  p.Secrets,
-		Request:  runstate.PlanToken(ctx),
+		Entity:    p.Entity,
+		Change:    p.Change,
+		Reported:  p.Reported,
+		Last:      p.Last,
+		IsTainted: p.IsTainted,
+		Assumed:   p.Assumed,
+		Written:   p.Written,
+		Hidden:    p.Hidden,
+		Secrets:   p.Secrets,
+		Request:   runstate.PlanToken(ctx),
 	}
 }
 

@@ -173,14 +173,23 @@ type successor struct {
 	Keys []string `json:"keys"`
 	// Unmanaged are the entries of the block's own unmanaged_keys.
 	Unmanaged []string `json:"unmanaged,omitempty"`
+	// Tainted: no plan had the state of the former resource. A destroy gets such a record only if that is tainted.
+	Tainted bool `json:"tainted,omitempty"`
 }
 
 const successorKey = "successor"
 
 // noteSuccessor tells the destroy of a replacement which keys the create declares, and which it leaves alone.
 func noteSuccessor(ctx context.Context, r Request) diag.Diagnostics {
-	next := successor{Entity: r.Entity.String()}
-	if r.Config.namesKnown() {
+	if !r.Creates {
+		return nil
+	}
+
+	next := successor{Tainted: !r.Replaces}
+	if !isUnnamed(r.Entity) {
+		next.Entity = r.Entity.String()
+	}
+	if !isUnnamed(r.Entity) && r.Config.namesKnown() {
 		next.Keys = append([]string{}, r.Config.desired().Keys()...)
 		next.Unmanaged = stringsOf(r.Config.UnmanagedKeys.Elements())
 	}

@@ -91,7 +91,7 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 // planUnknownEntity reports the risks of configs of a topic or a broker whose name is not known until the apply.
 func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
 	p.recordBrokerEdit(ctx, r, r.Config.desired().Keys())
-	diags := append(p.warnUnlistedResets(r.Config), p.CheckSlips(r, nil, nil)...)
+	diags := slices.Concat(noteSuccessor(ctx, r), p.warnUnlistedResets(r.Config), p.CheckSlips(r, nil, nil))
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
 	if !hasRisks(r.Entity) && !isBroker {
 		return diags

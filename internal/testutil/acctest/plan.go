@@ -80,6 +80,17 @@ func (w *Walk) Replace(r *Resource, config Values) *Plan {
 	return p
 }
 
+// ReplaceTainted plans the replacement of a tainted resource. Core plans only its create, without state or private state.
+func (w *Walk) ReplaceTainted(r *Resource, config Values) *Plan {
+	w.tf.t.Helper()
+	p := &Plan{resource: r, config: config, before: w.prior(r), former: r.private, Before: r.State()}
+	w.plan(p, tftypes.NewValue(p.before.Type(), nil), w.config(r.Type, config))
+	if len(p.Diagnostics.Errors()) == 0 {
+		p.Action = Replace
+	}
+	return p
+}
+
 // planReplacement plans again without the prior state. Core keeps only the errors of that second
 // call, and hands its private state to the destroy of the former object.
 func (w *Walk) planReplacement(p *Plan) {
