@@ -24,6 +24,9 @@ const (
 	uncleanElection    = "unclean.leader.election.enable"
 )
 
+// RetentionKeys returns the configs that say how long Kafka keeps a record: both retentions and the cleanup policy.
+func RetentionKeys() []string { return []string{cleanupPolicy, retentionBytes, retentionMs} }
+
 // reach describes the records of a partition that Kafka may delete.
 type reach struct {
 	by criterion

@@ -8,7 +8,7 @@
 //	plan.go           the planned change, and its validation by brokers
 //	overwrites.go     finds the resets and the empty secrets that the user may not intend
 //	warnings.go       names the other values that a change resets or overwrites
-//	unmanaged.go      names the configs that an update or a replacement leaves in effect
+//	unmanaged.go      names the configs that an update or a replacement leaves in effect, or no longer does
 //	slips.go          reports a retention that is 0 or may have the wrong unit, and an empty cleanup policy
 //	standin.go        validates a topic under another name, for a principal that may not write
 //	described.go      checks a change that brokers did not validate against their descriptions

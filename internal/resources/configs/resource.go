@@ -211,6 +211,10 @@ func (r *Resource[M, P]) ModifyPlan(ctx context.Context, req resource.ModifyPlan
 		planned, diags = r.part.PlanCreate(ctx, request)
 	default:
 		diags = r.part.planUnknownEntity(ctx, request)
+		if exists {
+			request.State = state.Common().Values
+			diags.Append(r.part.checkNoLongerUnmanaged(ctx, former, request)...)
+		}
 	}
 	resp.Diagnostics.Append(diags...)
 	plan := *config

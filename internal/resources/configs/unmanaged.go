@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // ofOtherTools returns those of the keys that are unmanaged, and that the state has not recorded as declared.
@@ -62,4 +63,31 @@ func (p *Part) checkNoLongerDeclared(ctx context.Context, r Request) diag.Diagno
 		return nil
 	}
 	return p.Run.ReportInPlan(risk.Declared{Configured: configured(r.Entity), Values: state.Values()}.NoLongerDeclared(names))
+}
+
+// checkNoLongerUnmanaged reports a retention that a resource with an unknown entity no longer leaves to other tools. If the
+// entity turns out to be the former one, the create resets that retention, and cannot stop after the destroy.
+func (p *Part) checkNoLongerUnmanaged(ctx context.Context, former kafkaapi.Entity, r Request) diag.Diagnostics {
+	remembered, diags := readPrivate(ctx, r.Private, r.State.state())
+	if !hasRisks(former) || diags.HasError() { // the refresh reports a damaged private state
+		return nil
+	}
+
+	var dropped []string
+	for _, key := range risk.RetentionKeys() {
+		key = keyAt(former, key)
+		wasUnmanaged := p.patterns(r.State).Match(key) && !slices.Contains(remembered.Declared, key)
+		if wasUnmanaged && !p.patterns(r.Config).Match(key) && !slices.Contains(r.Config.desired().Keys(), key) {
+			dropped = append(dropped, key)
+		}
+	}
+	if len(dropped) == 0 {
+		return nil
+	}
+
+	return p.Run.ReportInPlan(risk.LossNotChecked(riskcheck.Object(former), former.String(), risk.Reason{Text: fmt.Sprintf(
+		"the topic or broker of its resource is not known until the apply, and the plan finds these configs neither in unmanaged_keys "+
+			"nor among the declared ones any more: %s. If it is still %s, the apply resets them. "+
+			"To keep them, leave the former unmanaged_keys in place, with known values, until a plan knows the topic or broker.",
+		display.AllNames(dropped), former)}))
 }
