@@ -10,19 +10,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 )
 
-// keepsMore reports whether one value of a config lets Kafka keep records that another one does not.
-func keepsMore(key, value, than string) bool {
-	switch key {
-	case retentionMs, retentionBytes, minCompactionLag, tombstoneRetention:
-		return limitOf(value) > limitOf(than)
-	case cleanupPolicy:
-		lacks := func(item string) bool { return mayInclude(than, item) && !mayInclude(value, item) }
-		return lacks("delete") || lacks("compact")
-	default:
-		return value != than
-	}
-}
-
 // setOn returns the present value of a config on the level of an edit, and false if that level inherits it.
 func (c Inheritance) setOn(e Edit, key string) (string, bool) {
 	for _, id := range c.brokerIDs() {

@@ -150,6 +150,30 @@ func (c ConfigChange) lowersForCompaction(key string) bool {
 	return mayInclude(c.will(cleanupPolicy), "compact") && limitOf(c.will(key)) < limitOf(c.was(key))
 }
 
+// keepsMore reports whether one value of a config lets Kafka keep records that another one does not.
+func keepsMore(key, value, than string) bool {
+	switch key {
+	case retentionMs, retentionBytes, minCompactionLag, tombstoneRetention:
+		return limitOf(value) > limitOf(than)
+	case cleanupPolicy:
+		lacks := func(item string) bool { return mayInclude(than, item) && !mayInclude(value, item) }
+		return lacks("delete") || lacks("compact")
+	default:
+		return value != than
+	}
+}
+
+// Shortenings returns the difference of each of the RetentionKeys that keeps fewer records after the change. It compares
+// them one by one, because a topic can have its own value of another.
+func (c ConfigChange) Shortenings() (differences []string) {
+	for _, key := range RetentionKeys() {
+		if keepsMore(key, c.was(key), c.will(key)) {
+			differences = append(differences, c.difference(key))
+		}
+	}
+	return differences
+}
+
 func mayInclude(list, item string) bool { return list == Unknown || configset.ListContains(list, item) }
 
 func mayBeTrue(text string) bool { return text == Unknown || configset.IsTrue(text) }

@@ -56,6 +56,15 @@ func BrokerChange(entity kafkaapi.Entity, change configset.Change, broker kafkaa
 	return inheritance.BrokerChange(id, Configs{Entity: entity, Change: change}.edit())
 }
 
+// StaticValues returns the values that a broker has without its dynamic configs.
+func StaticValues(broker kafkaapi.EntityConfigs) risk.Values {
+	static := risk.Values{}
+	for key, value := range layersOf(broker)[risk.StaticLevel] {
+		static[risk.BrokerKey(key)] = value
+	}
+	return static
+}
+
 func (c *BrokerConfigs) record(f *Facts) {
 	if c.Err != nil || !HasBrokerRules(c.Change) {
 		return

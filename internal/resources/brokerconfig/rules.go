@@ -55,28 +55,28 @@ func UnresettableMinimum(ctx context.Context, run *runstate.Run) (string, error)
 // a broker will not use a value. It also reports the risks of the change.
 func (r rules) Inspect(ctx context.Context, planned configs.Planned) diag.Diagnostics {
 	onlyRisks := planned.Destroys || planned.Incomplete
-	if onlyRisks && (!r.Run.ChecksRisks() || !r.hasRules(planned)) {
+	if onlyRisks && (!r.Run.ChecksRisks() || !r.hasRules(planned) && !mayBeRejectedAtStart(planned.Change)) {
 		return nil
 	}
 
 	brokers, err := r.consult(ctx, planned)
+	concerned := brokers.concernedBy(planned)
 	var diags diag.Diagnostics
 	switch {
 	case onlyRisks:
+		diags.Append(r.Run.Report(slices.DeleteFunc(checkNextStart(planned, concerned), risk.Finding.IsNote)...)...)
 	case err != nil:
 		diags.Append(notInspected(planned, err))
 	default:
 		diags.Append(judgeKeys(planned, brokers)...)
 		diags.Append(shadows(planned, brokers)...)
-
-		concerned := brokers.concernedBy(planned)
 		diags.Append(blockedByStored(planned, concerned)...)
 		diags.Append(warnUnused(planned, concerned, brokers.types())...)
-		diags.Append(warnNextStart(planned, concerned)...)
+		diags.Append(r.Run.Report(checkNextStart(planned, concerned)...)...)
 		diags.Append(warnNewLocations(planned, concerned)...)
 	}
 
-	if diags.HasError() || !r.Run.ChecksRisks() {
+	if runstate.IsInvalid(diags) || !r.Run.ChecksRisks() {
 		return diags
 	}
 	return append(diags, r.Run.CheckRisks(ctx, r.riskChange(ctx, planned, brokers, err))...)

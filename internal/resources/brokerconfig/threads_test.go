@@ -34,7 +34,44 @@ func TestValuesThatAStartRejects(t *testing.T) {
 		{stored: "max.connections=9", set: "listener.name.tls.ssl.keystore.location=/k"}: "",
 		{stored: "log.retention.ms=9", set: clientAuth}:                                  "",
 	} {
-		expect(t, s, warnNextStart(s.plan()), want)
+		expect(t, s, new(runstate.Run).Report(checkNextStart(s.plan())...), want)
+	}
+}
+
+func TestRejectionAtStartStopsIfTheStaticValuesKeepLess(t *testing.T) {
+	const (
+		week, month  = "log.retention.ms=604800000 ", "log.retention.ms=2592000000 "
+		double, more = "num.io.threads=16", "num.io.threads=32"
+		clientAuth   = "listener.name.tls.ssl.client.auth=required"
+		stops, warns = "Risk: data_loss:broker/1", "Warning"
+	)
+
+	for s, want := range map[situation]string{
+		{static: week, stored: month + double, set: more}:                                                stops,
+		{static: week, stored: double, set: month + more}:                                                stops,
+		{static: week, stored: month + "max.connections=9", set: clientAuth}:                             stops,
+		{static: "log.retention.bytes=9", stored: "log.retention.bytes=-1 " + double, set: more}:         stops,
+		{static: "log.cleanup.policy=delete", stored: "log.cleanup.policy=compact " + double, set: more}: stops,
+		{static: week, stored: "log.retention.ms=-1 " + double, set: more}:                               "log.retention.ms: unlimited -> 7 days (broker 1)",
+
+		// The static values keep as much.
+		{static: month, stored: month + double, set: more}:                                              warns,
+		{static: month, stored: week + double, set: more}:                                               warns,
+		{static: week, stored: month + double, set: more, reset: "log.retention.ms"}:                    warns,
+		{static: "log.cleanup.policy=delete", stored: "log.cleanup.policy=delete " + double, set: more}: warns,
+
+		// The broker would reject its configs already.
+		{static: week, stored: month + more, set: "num.io.threads=24"}:                              warns,
+		{static: week, stored: month + "max.connections=9 " + clientAuth + " " + double, set: more}: warns,
+		{static: week, stored: more, set: month}:                                                    "Warning A broker accepts this change now",
+		{static: week, stored: month + more, set: "log.retention.ms=-1"}:                            "num.io.threads: A broker starts with 8",
+		{static: week, stored: month + more, set: "log.retention.ms=1296000000"}:                    "",
+		{static: week, stored: more, set: month + double}:                                           "",
+
+		{static: week, stored: month, set: double}:                           "",
+		{static: week + "process.roles=", stored: month + double, set: more}: "",
+	} {
+		expect(t, s, new(runstate.Run).Report(checkNextStart(s.plan())...), want)
 	}
 }
 
