@@ -9,6 +9,7 @@
 //   - change.go: [ForCreate], [ForUpdate] and [ForDestroy] return the [Change] to write; [Verify]
 //     checks whether a broker shows it.
 //   - check.go: [Definitions] find the names and values that brokers certainly reject.
+//   - choices.go: [WrongChoice] finds a value that is none of the choices of a broker config.
 //   - drift.go: [Refresh] computes the new [State] of a resource from the configs that brokers
 //     describe. It decides which configs show as drift.
 //   - equal.go: [Equal] compares two values by their [Type], because brokers print values in their

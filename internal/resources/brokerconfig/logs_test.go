@@ -19,10 +19,13 @@ func TestBrokerGetsNoInvalidChangeBesideASecret(t *testing.T) {
 			expectOwnChecks := func(r *acctest.Resource, base values) {
 				t.Helper()
 				for key, c := range map[string]struct{ value, says string }{
-					"log.dirs":             {"/elsewhere", "cannot be updated dynamically"},
-					"log.retention.bytes":  {"abc", "must be a whole number"},
-					"num.io.threads":       {"9", "from 4 to any of 2 to 8"},
-					"num.replica.fetchers": {"0", "from 1 to any of 1 to 2"},
+					"log.dirs":                {"/elsewhere", "cannot be updated dynamically"},
+					"log.retention.bytes":     {"abc", "must be a whole number"},
+					"num.io.threads":          {"9", "from 4 to any of 2 to 8"},
+					"num.replica.fetchers":    {"0", "from 1 to any of 1 to 2"},
+					"log.cleanup.policy":      {"delete,compacted", "only these values: compact, delete"},
+					"compression.type":        {"zip", "only these values: gzip"},
+					"ssl.truststore.location": {"/trust.p12", "listener.name.<listener>.ssl.truststore.location"},
 				} {
 					h.Plan(r, base.With("config", configs{key: c.value})).Diagnostics.One(t).Expect(t, ownCheck+entity.String(), key, c.says)
 				}
@@ -60,7 +63,7 @@ func TestBrokerGetsNoInvalidChangeBesideASecret(t *testing.T) {
 			h.ExpectNoWrites()
 
 			t.Log("Brokers validate all other changes.")
-			h.Plan(r, config.With("config", configs{"compression.type": "zip"})).Diagnostics.One(t).Expect(t, ofBrokers)
+			h.Plan(r, config.With("config", configs{"log.index.interval.bytes": "-5"})).Diagnostics.One(t).Expect(t, ofBrokers)
 			h.Requests.Reset()
 			h.Plan(r, config.With("config", configs{"num.io.threads": "8"})).Diagnostics.None(t)
 			if _, others := h.validations(); len(others) == 0 {

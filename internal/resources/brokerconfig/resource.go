@@ -9,6 +9,7 @@
 //	probe.go         whether the cluster honours validate_only
 //	validate.go      has each broker validate the cluster default, in a plan and before the write
 //	verdicts.go      the error and the warnings that follow from their responses
+//	problems.go      changes that brokers reject, which must not reach them beside a secret
 //	unused.go        configs that a broker stores and does not read
 //	threads.go       thread counts, which change only in steps
 //	nextstart.go     configs that a broker accepts now, and that can cause a failure when it starts

@@ -51,18 +51,12 @@ func (s step) isTooLarge() bool { return s != step{} && (s.to < max(1, s.from/2)
 // allowed returns the counts that Kafka accepts in place of to: "4 to 16".
 func (s step) allowed() string { return fmt.Sprintf("%d to %d", max(1, s.from/2), 2*s.from) }
 
-// Problems returns the thread counts that a broker cannot reach in one step. It leaves a count of the cluster default to
-// a broker whose own count the plan changes too.
-func (r rules) Problems(ctx context.Context, planned configs.Planned) (problems []configset.Problem) {
-	counts := slices.DeleteFunc(planned.Change.Keys(), func(key string) bool { return !isThreadCount(key) })
-	if len(counts) == 0 {
-		return nil
-	}
-
-	brokers, _ := r.describe(ctx, planned.Entity) // Inspect reports the error
-	for _, key := range counts {
+// tooLargeSteps returns the thread counts that a broker cannot reach in one step. It leaves a count of the cluster default
+// to a broker whose own count the plan changes too.
+func (r rules) tooLargeSteps(planned configs.Planned, brokers []plannedBroker) (problems []configset.Problem) {
+	for _, key := range slices.DeleteFunc(planned.Change.Keys(), func(key string) bool { return !isThreadCount(key) }) {
 		isEdited := func(e runstate.BrokerEdit) bool { return e.AnyKey || slices.Contains(e.Keys, key) }
-		for _, broker := range brokers.concernedBy(planned) {
+		for _, broker := range brokers {
 			isUndecided := planned.Entity != broker.Entity && slices.ContainsFunc(r.Run.BrokerEdits(broker.Entity), isEdited)
 			if s := broker.threadStep(key); s.isTooLarge() && !isUndecided {
 				reason := fmt.Sprintf("%s can be halved or doubled at most at a time", key)
