@@ -55,7 +55,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				MarkdownDescription: "Broker addresses as `host:port`. One reachable address is enough, because the provider discovers the other " +
 					"brokers. An element may be a list with commas. An address may begin with `PLAINTEXT://`, `SSL://`, `SASL_PLAINTEXT://` or " +
 					"`SASL_SSL://`, which must match `tls` and `sasl`. Required here or in the environment, unless the provider is not used. " +
-					"Environment variable: `KAFKA_BOOTSTRAP_SERVERS`, separated by commas.",
+					"Environment variable: `KAFKA_BOOTSTRAP_SERVERS`, separated by commas or line breaks.",
 			},
 			attrClusterID: textAttribute("ID of the Kafka cluster that this configuration manages. Plan and apply fail on any other cluster before " +
 				"they read or write anything. Default: any cluster. Environment variable: `KAFKA_CLUSTER_ID`."),
@@ -82,7 +82,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				MarkdownDescription: "Names or patterns of configs that other tools manage. Resources ignore these configs unless they declare " +
 					"them. If a resource stops declaring a config, the apply resets it once, even if it is listed here. " +
 					"`*` matches any text, `?` one character, `[a-z]` one character of a range. Default: none. " +
-					"Environment variable: `KAFKA_UNMANAGED_KEYS`, separated by commas.",
+					"Environment variable: `KAFKA_UNMANAGED_KEYS`, separated by commas or line breaks.",
 			},
 			attrDeletableTopics: schema.SetAttribute{
 				ElementType: types.StringType,
@@ -92,7 +92,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 					"A topic with records also needs an entry in `accept_risks`. " +
 					"The plan warns for each, except with `-replace` or `replace_triggered_by`. " +
 					"A pattern never matches an internal topic. Default: none. " +
-					"Environment variable: `KAFKA_DELETABLE_TOPICS`, separated by commas.",
+					"Environment variable: `KAFKA_DELETABLE_TOPICS`, separated by commas or line breaks.",
 			},
 			attrFailOnRisks: schema.SetAttribute{
 				ElementType: types.StringType,
@@ -103,7 +103,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 					"`overwrite` and `exposure`, are valid and change nothing. A risk that was found always stops, and so does a change " +
 					"that may delete records or add partitions and cannot be checked. " +
 					"While `fail_on_risks` itself is unknown, it counts as all risks. Default: none. " +
-					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas.",
+					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas or line breaks.",
 			},
 			attrAcceptRisks: schema.SetAttribute{
 				ElementType: types.StringType,
@@ -112,7 +112,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				MarkdownDescription: "Risks that cause a warning instead of an error. The plan and the apply both need them. Each is `<name>:<object>`, " +
 					"such as `unread_data_loss:orders`, or a pattern such as `*:test-*`. The error of a risk proposes its entry. " +
 					"An entry may end with its last day in UTC: `data_loss:orders@2027-01-31`. Default: none. " +
-					"Environment variable: `KAFKA_ACCEPT_RISKS`, separated by commas.",
+					"Environment variable: `KAFKA_ACCEPT_RISKS`, separated by commas or line breaks.",
 			},
 			attrProtected: schema.SetAttribute{
 				ElementType: types.StringType,
@@ -120,7 +120,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(protectedValidator)},
 				MarkdownDescription: "Principals that the risk `lockout` protects like Terraform's own, such as `User:terraform-apply`. " +
 					"If one user plans and another one applies, name the apply user in the plan job. Default: none. " +
-					"Environment variable: `KAFKA_PROTECTED_PRINCIPALS`, separated by semicolons like `super.users`.",
+					"Environment variable: `KAFKA_PROTECTED_PRINCIPALS`, separated by line breaks, or by semicolons like `super.users`.",
 			},
 			attrTLS:          tlsAttribute(),
 			attrSASL:         saslAttribute(),
@@ -220,20 +220,20 @@ func oauthBearerAttribute() schema.SingleNestedAttribute {
 				ElementType: types.StringType,
 				Optional:    true,
 				MarkdownDescription: "Additional parameters for the token endpoint, such as `audience`. Default: none. " +
-					"Environment variable: `KAFKA_SASL_OAUTHBEARER_TOKEN_PARAMETERS`, as `k=v,k=v`.",
+					"Environment variable: `KAFKA_SASL_OAUTHBEARER_TOKEN_PARAMETERS`, as `k=v,k=v` or with one `k=v` in each line.",
 			},
 			"scopes": schema.ListAttribute{
 				ElementType: types.StringType,
 				Optional:    true,
 				Validators:  []validator.List{listvalidator.ValueStringsAre(stringvalidator.LengthAtLeast(1))},
 				MarkdownDescription: "OAuth scopes to request. Default: none. Environment variable: `KAFKA_SASL_OAUTHBEARER_SCOPES`, separated " +
-					"by commas.",
+					"by commas or line breaks.",
 			},
 			"extensions": schema.MapAttribute{
 				ElementType: types.StringType,
 				Optional:    true,
 				MarkdownDescription: "SASL extensions to send to the brokers with the token, such as `logicalCluster`. Default: none. " +
-					"Environment variable: `KAFKA_SASL_OAUTHBEARER_EXTENSIONS`, as `k=v,k=v`.",
+					"Environment variable: `KAFKA_SASL_OAUTHBEARER_EXTENSIONS`, as `k=v,k=v` or with one `k=v` in each line.",
 			},
 		},
 	}

@@ -105,7 +105,7 @@ func riskPolicy(b block, diags *diag.Diagnostics) risk.Policy {
 func protectedPrincipals(v value, diags *diag.Diagnostics) []string {
 	texts := v.texts
 	if v.variable != "" {
-		texts = strings.Split(v.text(), ";")
+		texts = splitAt(';', v.text())
 	}
 
 	var principals []string

@@ -147,6 +147,38 @@ func TestInvalidVariableIsAnErrorAtItsAttribute(t *testing.T) {
 	}
 }
 
+func TestVariableOfAListTakesOneItemInEachLine(t *testing.T) {
+	for _, end := range []string{"\n", "\r\n", " \r\n\r\n\t"} {
+		lines := func(items ...string) string { return end + strings.Join(items, end) + end }
+		b := blockOf(t, nil, env(map[string]string{
+			"KAFKA_BOOTSTRAP_SERVERS":    lines("a:1,b:2,", "c:3"),
+			"KAFKA_UNMANAGED_KEYS":       lines("a.*", "b"),
+			"KAFKA_DELETABLE_TOPICS":     lines("dev-*", "orders"),
+			"KAFKA_FAIL_ON_RISKS":        lines("outage", "lockout"),
+			"KAFKA_ACCEPT_RISKS":         lines("outage:a@2027-01-31", "outage:b"),
+			"KAFKA_PROTECTED_PRINCIPALS": lines("User:CN=apply,O=My Shop", "User:a;User:b"),
+
+			"KAFKA_SASL_OAUTHBEARER_SCOPES":     lines("read", "write"),
+			"KAFKA_SASL_OAUTHBEARER_EXTENSIONS": lines("a=1", "b=x y"),
+		}))
+		run, client, diags := settingsOf(t.Context(), blockOf(t, nil, func(name string) (string, bool) {
+			if strings.HasPrefix(name, "KAFKA_SASL") { // they need a whole login
+				return "", false
+			}
+			return b.env(name)
+		}))
+		extensions, err := b.value("sasl.oauthbearer.extensions").pairs()
+
+		got := fmt.Sprintf("%q %q %q %q %q %q %q %q", client.BootstrapServers, run.UnmanagedKeys, run.DeletableTopics, run.Risks.FailOn,
+			run.Risks.Accept, run.ProtectedPrincipals, b.value("sasl.oauthbearer.scopes").list(), extensions)
+		const want = `["a:1" "b:2" "c:3"] ["a.*" "b"] ["dev-*" "orders"] ["outage" "lockout"] ["outage:a@2027-01-31" "outage:b"] ` +
+			`["User:CN=apply,O=My Shop" "User:a" "User:b"] ["read" "write"] map["a":"1" "b":"x y"]`
+		if got != want || len(diags) > 0 || err != nil {
+			t.Errorf("Lines that end with %q give %v, %v and\n%s\nwant\n%s", end, diags, err, got, want)
+		}
+	}
+}
+
 func TestProtectedPrincipalsAreSeparatedBySemicolons(t *testing.T) {
 	variables := map[string]string{"KAFKA_PROTECTED_PRINCIPALS": "User:CN=apply,O=Shop; User:admin;"}
 	run, _, diags := settingsOf(t.Context(), blockOf(t, nil, env(variables)))

@@ -186,7 +186,7 @@ func (v value) text() string {
 	return v.texts[0]
 }
 
-// list returns the elements of a list. An environment variable separates them by commas.
+// list returns the elements of a list. An environment variable separates them by commas or line breaks.
 func (v value) list() []string {
 	if v.variable == "" {
 		return v.texts
@@ -194,10 +194,13 @@ func (v value) list() []string {
 	return splitList(v.text())
 }
 
-// splitList returns the texts between commas that are not empty, without white space around them.
-func splitList(text string) []string {
+// splitList is splitAt for a list with commas.
+func splitList(text string) []string { return splitAt(',', text) }
+
+// splitAt returns the texts between separators or line breaks that are not empty, without white space around them.
+func splitAt(separator rune, text string) []string {
 	var items []string
-	for item := range strings.SplitSeq(text, ",") {
+	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == separator || r == '\n' || r == '\r' }) {
 		if item = strings.TrimSpace(item); item != "" {
 			items = append(items, item)
 		}
