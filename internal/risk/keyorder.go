@@ -12,7 +12,8 @@ import (
 // NewPartitions judges partitions that are added to a topic with this cleanup policy. Producers take the hash of
 // a key modulo the number of partitions, and Kafka moves no record.
 func NewPartitions(topic string, added, total int, policy string, records Records) Finding {
-	text := fmt.Sprintf("Apply adds %s, so the topic has %d. Records with the same key may then go to a different partition.",
+	text := fmt.Sprintf("Apply adds %s, so the topic has %d. Records with the same key may then go to a different partition. "+
+		"The provider cannot see keys. Records without keys are not affected.",
 		display.Count(added, "partition"), total)
 	if configset.ListContains(policy, "compact") {
 		text += " The topic is compacted: old values of a key stay in the old partition, " +
@@ -25,9 +26,10 @@ func NewPartitions(topic string, added, total int, policy string, records Record
 	case records.Count() == 0:
 		return Note("Topic without records gets more partitions", fmt.Sprintf("Topic %q has no records. %s", topic, text))
 	default:
-		return Harm(KeyOrder, topic, fmt.Sprintf("Keys of topic %q will change their partition", topic),
-			fmt.Sprintf("%s The topic has up to %s, and consumers may read newer records of a key before these.",
-				text, display.Count(records.Count(), "record")))
+		return Harm(KeyOrder, topic, fmt.Sprintf("Keys of topic %q may change their partition", topic),
+			fmt.Sprintf("%s The topic has up to %s, and consumers may read newer records of a key before these. "+
+				"If that order matters, keep %s.",
+				text, display.Count(records.Count(), "record"), display.Count(total-added, "partition")))
 	}
 }
 

@@ -323,8 +323,9 @@ func lostAccess(use Use, plan string, got impact) Finding {
 	}
 
 	if slices.ContainsFunc(got.causes, func(acl ACL) bool { return acl.Permission == allow }) {
-		remedy += "\n\nIf a new ACL replaces a deleted one, apply the new one first, because Terraform may delete before it creates. " +
-			renameAdvice
+		remedy = renameAdvice + " If a new ACL replaces a deleted one, apply the new one first. " +
+			"Do not accept the risk in these cases, because Terraform may delete before it creates.\n\n" +
+			"If the access must end, the order matters. " + remedy
 	} else {
 		remedy += " If the clients must keep running, remove the Deny."
 	}

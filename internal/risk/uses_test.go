@@ -296,6 +296,19 @@ func TestHiddenResourcesOfAPrefix(t *testing.T) {
 	}
 }
 
+func TestRenameIsTheFirstRemedyForARemovedACL(t *testing.T) {
+	const write = "Allow app Write Topic orders"
+	detail := outagesOf(clusterWith(terraform, write), Use{Topic: "orders"}, "-"+write)[0].Detail
+
+	rest := detail
+	for _, remedy := range []string{"add a moved block", "apply the new one first", "Do not accept", "Stop the producers", "or accept the risk"} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, remedy); !found {
+			t.Fatalf("%q is missing or too early: %s", remedy, detail)
+		}
+	}
+}
+
 func TestMessagesNameAdministratorsAndPromiseNoAccess(t *testing.T) {
 	writers := []string{"Allow a Write Topic orders", "Allow a Write Topic other", "Allow b Write Topic orders"}
 	facts := clusterWith(terraform, append(writers, "Allow ui All Topic *", "Allow mirror Write Topic *")...)

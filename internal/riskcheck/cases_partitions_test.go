@@ -94,6 +94,9 @@ func keyOrderCases() cases {
 		harm: scenarios{
 			"a record":          {given: orders.and(others, accept("key_order:orders")), change: growth, want: want{harm("key_order:orders", placed).without("compacted", "Members of")}},
 			"a compacted topic": {given: given{topic("orders", "cleanup.policy=compact", records(1, day))}, change: growth, want: want{harm("key_order:orders", "compacted")}},
+			"records may have no keys": {
+				given: orders, change: growth, want: want{harm("key_order:orders", "may change", "cannot see keys", "without keys are not affected")},
+			},
 			"a running consumer": {
 				given: orders.and(others, groups(consumer("app", "orders"))), change: growth, want: want{harm("key_order:orders", `Members of group "app" read`)},
 			},

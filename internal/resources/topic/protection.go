@@ -57,6 +57,9 @@ func (r *Resource) protect(f former, at path.Path, cause, keep string) diag.Diag
 	if r.run.SetsDeletableTopics {
 		place = "deletable_topics in the provider block. The block sets deletable_topics, so KAFKA_DELETABLE_TOPICS is ignored."
 	}
+	if !strings.HasPrefix(f.Name, "__") {
+		place += ` A pattern such as "dev-*" can take the place of the name.`
+	}
 
 	return diag.Diagnostics{diagnostics.ErrorAt(at, fmt.Sprintf("Topic %q is protected from deletion", f.Name), fmt.Sprintf(
 		"%s, which would delete the topic and all its records. %s To delete the topic, first apply deletion_protection = false "+

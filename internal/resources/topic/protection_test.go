@@ -20,7 +20,8 @@ func TestProtectionSaysHowToKeepAndHowToDelete(t *testing.T) {
 
 	tf.Walk().Plan(r, nil).Diagnostics.Errors().One(t).Expect(t, "protected from deletion",
 		"To keep the topic and forget the resource, run terraform state rm ADDRESS. "+
-			"For a whole resource block, you can instead use a removed block with destroy = false. To delete the topic, first apply")
+			"For a whole resource block, you can instead use a removed block with destroy = false. To delete the topic, first apply",
+		`KAFKA_DELETABLE_TOPICS. A pattern such as "dev-*"`)
 }
 
 func TestTopicWithRecordsNeedsBothLocksOpened(t *testing.T) {
