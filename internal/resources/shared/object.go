@@ -206,7 +206,7 @@ func (o *Object[Model]) ClaimAndSetPlan(
 	ctx context.Context, id types.String, plan, state Model,
 	req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse,
 ) {
-	name := "a " + o.TypeName
+	name, owner := "a "+o.TypeName, PlannedOwner(ctx, o.TypeName, req, resp)
 	if !id.IsUnknown() {
 		key, intent := o.Kind.Key(plan), runstate.UpdatesAll
 		name = key.String()
@@ -214,7 +214,7 @@ func (o *Object[Model]) ClaimAndSetPlan(
 			intent = runstate.Creates
 		}
 
-		verdict, diags := o.Run.Declare(key, PlannedOwner(ctx, o.TypeName, req, resp), intent)
+		verdict, diags := o.Run.Declare(key, owner, intent)
 		resp.Diagnostics.Append(o.explainDuplicate(diags)...)
 		if verdict == runstate.Renamed {
 			resp.Diagnostics.Append(o.warnRenamed(key)...)
