@@ -57,3 +57,11 @@ func (c Configured) EmptySecrets(keys []string) Finding {
 			"If you do not intend it, set their values in both the plan and the apply. "+
 			"To correct a write-only value after the apply, also change sensitive_config_wo_version.%s", display.AllNames(keys), DestroyPlansFirst))
 }
+
+// UndeclaredQuotas returns the risk of a resource that takes over an entity and removes some of its quotas. title
+// names all quotas of the entity, and lines has one for each removed quota.
+func UndeclaredQuotas(entity, title string, lines []string) Finding {
+	return Harm(Overwrite, "quota/"+entity, "Apply removes some of "+title,
+		"The resource takes over all quotas of this entity, and removes those that it does not declare. "+
+			"To keep them, add these lines to config, for only this instance:\n\n"+strings.Join(lines, "\n"))
+}

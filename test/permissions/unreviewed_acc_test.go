@@ -129,8 +129,8 @@ func (tb table) declare(changes func(cell) bool) {
 	tb.Write("main.tf", hcl)
 }
 
-// accept accepts the risk of the cells that match. It always accepts the reset of the retention that expose has set,
-// so that only its effect on records counts.
+// accept accepts the risk of the cells that match. It always accepts the reset of the retention or the quota that
+// expose has set, so that only its effect on records and clients counts.
 func (tb table) accept(matches func(cell) bool) {
 	var entries []string
 	for _, c := range tb.cells {
@@ -139,6 +139,8 @@ func (tb table) accept(matches func(cell) bool) {
 			entries = append(entries, "overwrite:"+c.name)
 		case brokerConfig:
 			entries = append(entries, fmt.Sprint("overwrite:broker/", c.broker))
+		case "kafka_quota":
+			entries = append(entries, "overwrite:quota/user="+c.name+"_client-id=app")
 		}
 		if matches(c) {
 			entries = append(entries, "*"+c.risk+":*"+c.name+"*")

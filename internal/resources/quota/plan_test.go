@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
-	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -148,17 +147,4 @@ func TestUnknownValuesArePlanned(t *testing.T) {
 			h.Destroy(r)
 		})
 	}
-}
-
-func TestAdviceAboutUndeclaredQuotasIsForOneInstance(t *testing.T) {
-	cluster := kfake.MustCluster(kfake.NumBrokers(1))
-	t.Cleanup(cluster.Close)
-	tf := acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs()})
-	alice := values{"user": "alice"}
-	present := declare(alice, values{"request_percentage": 50})
-	tf.Apply(tf.Resource(kafkaQuota), present).None(t)
-
-	tf.Plan(tf.Resource(kafkaQuota), present).Diagnostics.None(t)
-	said := tf.Plan(tf.Resource(kafkaQuota), declare(alice, values{"controller_mutation_rate": 100})).Diagnostics
-	said.OneWarning(t).Expect(t, "removes request_percentage. To keep them, declare them for only this instance.")
 }

@@ -235,21 +235,18 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	if !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(r.checkRisks(ctx, plan, state)...)
+		if !shared.IsReplacement(ctx, req) {
+			resp.Diagnostics.Append(r.checkTakeover(ctx, plan, state)...)
+		}
 	}
 }
 
-// check warns about quotas that the plan removes from an entity, and has the brokers validate the
-// change.
+// check has the brokers validate the change.
 func (r *Resource) check(ctx context.Context, plan, state model, diags *diag.Diagnostics) {
 	change, err := changeOf(ctx, r.Run, plan, state)
 	if err != nil {
 		diags.Append(r.Failed("read", plan, err))
 		return
-	}
-	if plan.target() != state.target() && len(change.Remove) > 0 {
-		diags.AddAttributeWarning(path.Root("config"), "Undeclared quotas will be removed", fmt.Sprintf(
-			"The configuration does not declare all %s, so apply removes %s. To keep them, declare them for only this instance.",
-			entityKey(change.Entity), strings.Join(change.Remove, ", ")))
 	}
 	diags.Append(r.Validate(plan, func() error { return r.Run.Kafka.AlterQuotas(ctx, change, true) })...)
 }
@@ -261,11 +258,17 @@ func changeOf(ctx context.Context, run *runstate.Run, plan, state model) (kafkaa
 	if state.target() == e {
 		return kafkaapi.ChangeQuotas(e, numbersOf(state.Config), declared), nil
 	}
-	all, err := run.Plan().Quotas.Get(func() (map[kafkaapi.QuotaEntity]kafkaapi.Quotas, error) { return run.Kafka.AllQuotas(ctx) })
-	change := kafkaapi.ChangeQuotas(e, all[e], declared)
+	present, err := listedQuotas(ctx, run, e)
+	change := kafkaapi.ChangeQuotas(e, present, declared)
 	change.Repeats = change.IsEmpty()
 	change.Set = declared // another resource of this apply may have removed them since
 	return change, err
+}
+
+// listedQuotas returns the quotas of an entity. All resources of a plan share one request.
+func listedQuotas(ctx context.Context, run *runstate.Run, e kafkaapi.QuotaEntity) (kafkaapi.Quotas, error) {
+	all, err := run.Plan().Quotas.Get(func() (map[kafkaapi.QuotaEntity]kafkaapi.Quotas, error) { return run.Kafka.AllQuotas(ctx) })
+	return all[e], err
 }
 
 // kind has the rules of quotas.

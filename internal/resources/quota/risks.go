@@ -5,7 +5,10 @@ package quota
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -33,6 +36,36 @@ func (r *Resource) checkRisks(ctx context.Context, plan, state model) diag.Diagn
 		change.Declared = append(change.Declared, riskcheck.EntityQuotas{Entity: entity, Quotas: plannedQuotas(plan)})
 	}
 	return r.Run.CheckRisks(ctx, change)
+}
+
+// checkTakeover reports the quotas that an entity loses if it is new to the resource. The diff shows none of them.
+func (r *Resource) checkTakeover(ctx context.Context, plan, state model) (diags diag.Diagnostics) {
+	e := plan.target()
+	if e == state.target() || plan.ID.IsUnknown() || plan.Config.IsUnknown() || r.Run.Kafka == nil {
+		return nil
+	}
+
+	present, _ := listedQuotas(ctx, r.Run, e) // check reports the error, at the latest before the write
+	declared := numbersOf(plan.Config)
+
+	var removed, replaced []string
+	for _, key := range slices.Sorted(maps.Keys(present)) {
+		switch element := plan.Config.Elements()[key]; {
+		case element == nil || element.IsNull():
+			removed = append(removed, key)
+		case !element.IsUnknown() && declared[key] != present[key]:
+			replaced = append(replaced, key)
+		}
+	}
+
+	if len(removed) > 0 { // Report, because an apply has to warn about values that its plan did not know
+		diags = r.Run.Report(risk.UndeclaredQuotas(e.String(), entityKey(e).String(), valueLines(removed, present)))
+	}
+	if len(replaced) > 0 {
+		diags.AddWarning("Apply replaces "+entityKey(e).String(), "The declared values replace these, which another state or tool may have set:\n\n"+
+			strings.Join(valueLines(replaced, present), "\n")+"\n\nTo keep a value, declare it for only this instance.")
+	}
+	return diags
 }
 
 // plannedQuotas returns the declared quotas that have rules, with NaN for unknown ones.
