@@ -107,7 +107,7 @@ func (f ACLFacts) Removal(acl ACL, leaving map[ACL]ACL) []Finding {
 	return findings
 }
 
-// renameAdvice ends the message about a removed ACL, because another resource of the plan may declare the same one.
+// renameAdvice is a part of the message about a removed ACL, because another resource of the plan may declare the same one.
 const renameAdvice = "If you only renamed a resource, add a moved block. If a list has shifted under count or under keys " +
 	"with an index, use a for_each that is keyed by the grant (principal, operation and resource), " +
 	"with a moved block for each ACL that stays."
@@ -311,8 +311,11 @@ const firstClusterACLRemedy = " The brokers must be super users, or this ACL sto
 
 const seeOpenClusters = `See "Open clusters" in the guide "Required permissions".`
 
-// hiddenDefault ends a message about a first ACL if the cluster is MaybeOpen.
-const hiddenDefault = ` The brokers hide the value of allow.everyone.if.no.acl.found. If it is false, accept "lockout:first-acl/*".`
+// hiddenDefault ends a message about a first or a last ACL if the cluster is MaybeOpen.
+const hiddenDefault = " The brokers hide the value of allow.everyone.if.no.acl.found." + ifClosed
+
+// ifClosed has the patterns for both first and last ACLs, so that a closed cluster stops only once.
+const ifClosed = ` If it is false, the cluster is closed: accept "lockout:first-acl/*" and "exposure:*".`
 
 // futureTopics returns the note for a first ACL on topics that do not exist yet. They have no users, but Terraform may be
 // about to create one. object is that of the risk for an existing topic.

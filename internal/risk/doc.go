@@ -16,7 +16,7 @@
 //	cleanup.go       changes of the way in which Kafka deletes, and the topics that hold state
 //	resets.go        overwrite: a reset that shortens a retention before any record is old enough
 //	outside.go       the values that somebody else has set, whose overwrite counts like a reset, and how to keep them
-//	overwrite.go     overwrite: configs and secrets that the user has not given up
+//	overwrite.go     overwrite: configs, secrets and quotas that the user has not given up
 //	slips.go         a declared retention that is 0 or has the wrong unit, and a purge that stays
 //	returning.go     removed configs that the restart of a broker can bring back
 //	records.go       facts about records, and counts from them; unread.go: which of them groups have not read
@@ -39,7 +39,7 @@
 //	listeners.go     rules: listeners, and how clients log in
 //	quotas.go        rules: quotas, and quotatraffic.go those that the stored traffic exceeds
 //	acls.go          rules: ACLs that lock out Terraform or everyone; authorizer.go reads ACLs as Kafka does
-//	exposure.go      the last ACL of a topic or of the cluster
+//	exposure.go      the last ACL of a topic or of the cluster, and a Deny that matches nothing
 //	dialect.go       how versions of Kafka differ in ACLs, and which hosts an ACL matches
 //	aclchanges.go    all changes of ACLs in a plan; access.go: which clients they take access from
 //	uses.go          rules: ACLs and credentials of running applications

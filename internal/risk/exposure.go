@@ -5,6 +5,7 @@ package risk
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // MayOpen reports whether the removal of an ACL may leave the cluster or a topic without any, at some time of the apply.
@@ -20,6 +21,26 @@ func (a Authorizer) Opened(removed ACL, topics []string, changes *ACLChanges) []
 		resource := a.Dialect.resource("Topic", topic)
 		return !removed.scope().covers(resource) || a.staysProtected(resource, changes)
 	})
+}
+
+// LastOnTopics returns one removed ACL for each topic or pattern that loses its last ACL with the given one. A pattern
+// includes the earlier removals that it has covered so far, so that the order does not matter. Updates to an unknown
+// resource do not count.
+func (a Authorizer) LastOnTopics(removed ACL, changes *ACLChanges) []ACL {
+	candidates := []ACL{removed}
+	if removed.IsPattern() {
+		candidates = matching(changes.Leaving, func(acl ACL) bool { return acl == removed || removed.scope().covers(acl.scope()) })
+	}
+
+	last := slices.DeleteFunc(candidates, func(acl ACL) bool {
+		return acl.ResourceType != "Topic" || !a.MayOpen(acl, changes) || changes.hasUnknownSuccessor(acl)
+	})
+	return slices.CompactFunc(last, func(a, b ACL) bool { return a.scope() == b.scope() })
+}
+
+func (c *ACLChanges) hasUnknownSuccessor(acl ACL) bool {
+	successor := c.Leaving[acl]
+	return successor != ACL{} && !successor.scope().isKnown()
 }
 
 // staysProtected reports whether an ACL applies to a scope during the whole apply. A new ACL of another resource does
@@ -43,13 +64,12 @@ func (f ACLFacts) Exposures(removed ACL, topics []string, unread Reason, changes
 	}
 
 	question := fmt.Sprintf("whether the removal of the last ACL on %s gives access to everyone", removed.scope())
-	successor := changes.Leaving[removed]
 	switch {
 	case len(findings) == 0 && !unread.IsSet():
 		return nil
 	case f.Unprotected == Unreadable:
 		return []Finding{NotChecked(Exposure, removed.scope().object(), question, f.Reason)}
-	case successor != (ACL{}) && !successor.scope().isKnown():
+	case changes.hasUnknownSuccessor(removed):
 		return []Finding{NotChecked(Exposure, removed.scope().object(), question, Reason{Text: "the resource of the new ACL is not known until the apply."})}
 	case unread.IsSet():
 		return append(findings, NotChecked(Exposure, removed.scope().object(), question, unread))
@@ -58,15 +78,56 @@ func (f ACLFacts) Exposures(removed ACL, topics []string, unread Reason, changes
 	}
 }
 
-// exposure returns the risk for one resource. may completes "every user may then".
+// HiddenExposure returns the risk of an ACL of LastOnTopics whose name Kafka denies Terraform. That is the sign of a
+// protected topic, and all that Terraform can see of it.
+func (f ACLFacts) HiddenExposure(removed ACL, changes *ACLChanges) Finding {
+	const ofPattern = "read, write and delete each such topic without an ACL of its own"
+	name := removed.ResourceName
+
+	object, title, may := name, fmt.Sprintf("topic %q", name), "read, write and delete it"
+	switch {
+	case removed.scope().isAll(): // in accept_risks, its name would accept every exposure
+		object, title, may = "acl/all-topics", "all topics", ofPattern
+	case removed.IsPattern():
+		title, may = fmt.Sprintf("the topic prefix %q", name), ofPattern
+	}
+
+	return Harm(Exposure, object, "Everyone may get access to "+title,
+		"Kafka denies Terraform this name, and so hides whether a topic has it. The plan therefore stops even if no such topic exists. "+
+			f.describeExposure(title, may, removed, changes))
+}
+
+// exposure returns the risk for one resource that Terraform can see.
 func (f ACLFacts) exposure(object, title, may string, removed ACL, changes *ACLChanges) Finding {
+	summary := "Everyone may get access to "
+	if f.Unprotected == Open {
+		summary = "Everyone will get access to "
+	}
+	return Harm(Exposure, object, summary+title, f.describeExposure(title, may, removed, changes))
+}
+
+// describeExposure returns the cause, the harm and the remedies. may completes "every user may then".
+func (f ACLFacts) describeExposure(title, may string, removed ACL, changes *ACLChanges) string {
 	detail := fmt.Sprintf("%s No other ACL applies to %s during the whole apply. With allow.everyone.if.no.acl.found=true, every user may then %s. "+
-		"To keep it closed, create the new ACL in an earlier apply. If no application needs one, allow only Terraform's own principal. %s",
+		"To keep it closed, create the new ACL in an earlier apply. If no application needs one, allow only Terraform's own principal. %s\n\n"+
+		"If you accept the risk and the apply ends before it creates a new ACL, the retry can need an entry for that first ACL (lockout:first-acl/…).",
 		describeCauses([]ACL{removed}, changes), title, may, renameAdvice)
 
-	if f.Unprotected == Open {
-		return Harm(Exposure, object, "Everyone will get access to "+title, detail)
+	switch f.Unprotected {
+	case MaybeOpen:
+		return detail + "\n\n" + strings.TrimSpace(hiddenDefault)
+	case Unreadable:
+		return detail + "\n\nThe provider did not check allow.everyone.if.no.acl.found: " + f.Reason.Text + ifClosed
+	default:
+		return detail
 	}
-	return Harm(Exposure, object, "Everyone may get access to "+title,
-		detail+"\n\nThe brokers hide the value of allow.everyone.if.no.acl.found. If it is false, the cluster is closed: accept \"exposure:*\".")
+}
+
+// IneffectiveDeny returns the risk of a new Deny that can match nothing. why has the reasons with their remedies.
+func IneffectiveDeny(acl ACL, why string) Finding {
+	object, summary := "deny/"+acl.Principal, fmt.Sprintf("Deny for %q matches nothing", acl.Principal)
+	if acl.Principal == "" {
+		object, summary = "deny/unknown", "Deny for an unknown principal matches nothing"
+	}
+	return Harm(Exposure, object, summary, "Kafka would store this ACL, but it would take access from nobody. "+why)
 }

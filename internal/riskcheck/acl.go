@@ -127,13 +127,42 @@ func aclExposures(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 	}
 	changes, unlock = f.aclChanges.lock()
 	topics = facts.Opened(removed, topics, changes)
+	last := facts.LastOnTopics(removed, changes)
 	unlock()
 
 	used, unread := f.withPastRecords(ctx, topics)
+	hidden := f.withDeniedName(ctx, last)
+	if len(hidden) > 0 && unread.IsDenied { // the risk takes the place of the note
+		unread = risk.Reason{}
+	}
+
 	changes, unlock = f.aclChanges.lock()
 	findings := facts.Exposures(removed, used, cmp.Or(reason, unread), changes)
+	for _, acl := range hidden {
+		findings = append(findings, facts.HiddenExposure(acl, changes))
+	}
 	unlock()
 	return a.fewer(f, findings)
+}
+
+// withDeniedName returns those of the ACLs on topics whose name Kafka denies the principal. A prefix counts as a topic.
+func (f *Facts) withDeniedName(ctx context.Context, acls []risk.ACL) []risk.ACL {
+	nameOf := func(acl risk.ACL) string {
+		if acl.ResourceName == "*" && acl.Covers(kafkaapi.UnprotectedTopic) {
+			return kafkaapi.UnprotectedTopic
+		}
+		return acl.ResourceName
+	}
+
+	var names []string
+	for _, acl := range acls {
+		if name := nameOf(acl); kafkaapi.FitsTopicName(name) && strings.Trim(name, ".") != "" {
+			names = append(names, name)
+		}
+	}
+
+	writes := f.Writes(ctx, slices.Compact(names))
+	return slices.DeleteFunc(acls, func(acl risk.ACL) bool { return !writes[nameOf(acl)].NotRead.IsDenied })
 }
 
 // fewer returns the findings without those that an earlier change has reported, and shortens a long list.

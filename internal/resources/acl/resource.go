@@ -207,7 +207,25 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 
 	if !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(r.checkRisks(ctx, state.acl(), plan.acl())...)
+		resp.Diagnostics.Append(r.checkDeny(ctx, plan, state, shared.IsReplacement(ctx, req))...)
 	}
+}
+
+// checkDeny reports a new Deny that can match nothing. Kafka tells whether it is new, because the states of other
+// resources, as in a shifted list, are known only in some orders.
+func (r *Resource) checkDeny(ctx context.Context, plan, state model, isReplacement bool) diag.Diagnostics {
+	why := whyNoMatch(plan.acl())
+	mayBeUnchanged := plan.acl() == state.acl() || plan.ID.IsUnknown() && why == whyNoMatch(state.acl())
+	if why == "" || mayBeUnchanged || isReplacement { // the first plan of a replacement has judged it
+		return nil
+	}
+
+	if r.Run.ChecksRisks() && !plan.ID.IsUnknown() {
+		if exists, err := r.Run.Kafka.HasACL(ctx, plan.acl()); err == nil && exists {
+			return nil
+		}
+	}
+	return r.Run.ReportInPlan(risk.IneffectiveDeny(risk.ACL(plan.acl()), why))
 }
 
 // checkRisks reports the risks of a change from one ACL to another. Each may be the zero value.

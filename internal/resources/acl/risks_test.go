@@ -87,6 +87,28 @@ func (f fake) watchOffsets() (read func() []string) {
 	}
 }
 
+// failOffsets answers each later request for the offsets of orders with an error.
+func (f fake) failOffsets(err *kerr.Error) {
+	f.cluster.ControlKey(int16(kmsg.ListOffsets), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		f.cluster.KeepControl()
+		failed := []kmsg.ListOffsetsResponseTopicPartition{{ErrorCode: err.Code}}
+		topics := []kmsg.ListOffsetsResponseTopic{{Topic: "orders", Partitions: failed}}
+		return &kmsg.ListOffsetsResponse{Version: request.GetVersion(), Topics: topics}, nil, true
+	})
+}
+
+func TestLastACLOfAHiddenTopicStopsOnlyThePlan(t *testing.T) {
+	const id = "exposure:orders"
+	f := newFake(t, open)
+	r := f.created(describing("Topic", "orders"))
+	f.failOffsets(kerr.TopicAuthorizationFailed)
+
+	f.Plan(r, nil).Diagnostics.Stop(t, id).Expect(t, "even if no such topic exists", "in an earlier apply", "lockout:first-acl/")
+	p := f.Accepting(id).Plan(r, nil)
+	p.Diagnostics.OneWarning(t).Expect(t, "Accepted by accept_risks: "+id)
+	f.ApplyPlan(p).None(t)
+}
+
 func TestRemovalOfTheLastACLStopsUnlessTheClusterIsClosed(t *testing.T) {
 	for id, config := range map[string]values{
 		"exposure:orders":                describing("Topic", "orders"),
@@ -146,12 +168,7 @@ func TestExposureThatCannotBeCheckedStopsNoPlan(t *testing.T) {
 	f.Plan(r, describing("Topic", "").With("resource_name", acctest.Unknown)).Diagnostics.
 		BesidesWarning(t, "gives access to everyone", "not known until the apply").NoErrors(t)
 
-	f.cluster.ControlKey(int16(kmsg.ListOffsets), func(request kmsg.Request) (kmsg.Response, error, bool) {
-		f.cluster.KeepControl()
-		denied := []kmsg.ListOffsetsResponseTopicPartition{{ErrorCode: kerr.TopicAuthorizationFailed.Code}}
-		topics := []kmsg.ListOffsetsResponseTopic{{Topic: "orders", Partitions: denied}}
-		return &kmsg.ListOffsetsResponse{Version: request.GetVersion(), Topics: topics}, nil, true
-	})
+	f.failOffsets(kerr.InvalidRequest)
 	f.Plan(r, nil).Diagnostics.OneWarning(t).Expect(t, "did not check", "gives access to everyone")
 
 	t.Log("The cluster needs no offsets, but the default of the brokers.")

@@ -22,6 +22,31 @@ import (
 // Brokers do not validate ACLs at plan, so the provider applies their rules itself. An ACL
 // that Kafka rejects is an error. One that Kafka stores although it has no effect is a warning.
 
+// whyNoMatch returns the details of the warnings which show that a Deny can match nothing, or "". It skips unknown
+// values. An asterisk shows that only in a topic, because all other names can contain one.
+func whyNoMatch(a kafkaapi.ACL) string {
+	if a.Permission != "Deny" {
+		return ""
+	}
+
+	var warnings diag.Diagnostics
+	if kind, name, ok := strings.Cut(a.Principal, ":"); ok && principalSpelling(kind, name) != a.Principal {
+		warnings.Append(checkPrincipal(path.Empty(), a.Principal))
+	}
+	if a.Host != "" {
+		warnings.Append(checkHost(path.Empty(), a.Host))
+	}
+	if a.ResourceName != "" && (a.ResourceType == "Topic" || trim(a.ResourceName) != a.ResourceName) {
+		warnings.Append(checkResource(a))
+	}
+
+	var details []string
+	for _, warning := range warnings {
+		details = append(details, warning.Detail())
+	}
+	return strings.Join(details, " ")
+}
+
 // checkPrincipal returns an error for a principal without a type. Kafka 4.4 rejects it; older
 // brokers store it, and their authorizer then fails whenever it reads the ACL.
 func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
@@ -130,6 +155,8 @@ func checkResource(a kafkaapi.ACL) diag.Diagnostic {
 		return diag.NewAttributeWarningDiagnostic(at, "ACL matches no topic", fmt.Sprintf(
 			"A topic name has at most 249 letters, digits, '.', '_' and '-', so %q never matches. "+
 				"Correct the name. For several topics, declare one ACL for each.", a.ResourceName))
+	case a.ResourceType == "Topic" && a.Pattern != "Prefixed" && (a.ResourceName == "." || a.ResourceName == ".."):
+		return diag.NewAttributeWarningDiagnostic(at, "ACL matches no topic", fmt.Sprintf("No topic can have the name %q. Correct it.", a.ResourceName))
 	}
 	return nil
 }
