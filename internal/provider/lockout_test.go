@@ -78,9 +78,15 @@ func (h *secured) stopsTheFirstACL(t *testing.T) {
 	tf.Plan(tf.Resource("kafka_acl"), acl).Diagnostics.OneWarning(t).Expect(t, "no sign of such users")
 	h.ProduceAged(t, topic, 0, 1, 0)
 	tf.Plan(tf.Resource("kafka_acl"), acl).Diagnostics.Stop(t, "lockout:first-acl/topic/"+topic)
-	tf.Accepting("lockout:first-acl/topic/"+topic).Apply(tf.Resource("kafka_acl"), acl)
+	first := tf.Resource("kafka_acl")
+	tf.Accepting("lockout:first-acl/topic/"+topic).Apply(first, acl)
 	tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": topic}).Diagnostics.One(t).Expect(t, "TOPIC_AUTHORIZATION_FAILED")
 	tf.Plan(tf.Resource("kafka_acl"), acl.With("acl_operation", "Read")).Diagnostics.None(t)
+
+	t.Log("Kafka now hides the topic from Terraform, and opens it again without its last ACL.")
+	tf.Plan(first, nil).Diagnostics.Stop(t, "exposure:"+topic).Expect(t, "Kafka denies Terraform this name")
+	tf.Accepting("exposure:" + topic).Destroy(first)
+	tf.Plan(tf.Resource("kafka_topic_config"), values{"topic": topic}).Diagnostics.NoErrors(t)
 }
 
 // The user is no super user, so it can change ACLs only while the cluster has none, or while it has Alter.
