@@ -27,8 +27,7 @@ func NewPartitions(topic string, added, total int, policy string, records Record
 		return Note("Topic without records gets more partitions", fmt.Sprintf("Topic %q has no records. %s", topic, text))
 	default:
 		return Harm(KeyOrder, topic, fmt.Sprintf("Keys of topic %q may change their partition", topic),
-			fmt.Sprintf("%s The topic has up to %s, and consumers may read newer records of a key before these. "+
-				"If that order matters, keep %s.",
+			fmt.Sprintf("%s The topic has up to %s. If consumers need the records of a key in order, keep %s.",
 				text, display.Count(records.Count(), "record"), display.Count(total-added, "partition")))
 	}
 }
