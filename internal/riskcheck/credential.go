@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -25,6 +26,11 @@ type Credential struct {
 	Change          risk.CredentialChange
 	// Err says why it is unknown whether Kafka has the credential.
 	Err error
+}
+
+// Credentials returns the iterations of all SCRAM credentials. It shares its request with the refresh.
+func (f *Facts) Credentials(ctx context.Context) (map[kafkaapi.ScramCredential]int32, error) {
+	return f.credentials.Get(func() (map[kafkaapi.ScramCredential]int32, error) { return f.kafka.AllScramCredentials(ctx) })
 }
 
 func (c Credential) principal() string { return "User:" + c.User }

@@ -25,6 +25,7 @@ type Facts struct {
 
 	aclChanges       plannedACLs
 	acls             lazy.Cell[listedACLs]
+	credentials      lazy.Cell[map[kafkaapi.ScramCredential]int32]
 	aclDefault       lazy.Cell[risk.ACLFacts]
 	groupUses        lazy.Cell[[]risk.Use]
 	allTopicNames    lazy.Cell[topicNames]

@@ -27,6 +27,7 @@ type fakeCluster struct {
 	topics           map[string]*fakeTopic
 	groups           []*kafkaapi.ConsumerGroup
 	acls             []kafkaapi.ACL
+	credentials      map[kafkaapi.ScramCredential]int32
 	quotas           allQuotas
 	transactions     []kafkaapi.Transaction
 
@@ -64,6 +65,7 @@ const (
 	readACLs          request = "ACLs"
 	readBrokers       request = "brokers"
 	readBrokerConfigs request = "broker configs"
+	readCredentials   request = "credentials"
 	readFollowers     request = "followers"
 	readGroups        request = "groups"
 	readLocalOffsets  request = "local offsets"
@@ -150,6 +152,13 @@ func (c *fakeCluster) live() []int32 {
 
 func (c *fakeCluster) AllACLs(context.Context) ([]kafkaapi.ACL, error) {
 	return c.acls, c.send(readACLs)
+}
+
+func (c *fakeCluster) AllScramCredentials(context.Context) (map[kafkaapi.ScramCredential]int32, error) {
+	if err := c.send(readCredentials); err != nil {
+		return nil, err
+	}
+	return c.credentials, nil
 }
 
 func (c *fakeCluster) AllQuotas(context.Context) (allQuotas, error) {

@@ -85,9 +85,6 @@ func oneOwnerRemedy(key Key) string {
 	return remedy
 }
 
-// BeginRefresh records that a resource has an object in state, so that the plans of others need not wait for its refresh.
-func (r *Run) BeginRefresh(key Key) { r.change(key, func(m *Managed) { m.isRefreshing = true }) }
-
 // CheckRefreshed records that a refreshed resource has an object in state. It returns an error if another
 // resource of its type has the object as well. Terraform refreshes each resource once in a plan, so a second
 // call is another resource.
@@ -128,6 +125,20 @@ func twiceInState(key Key, typeName string) diag.Diagnostic {
 
 // MarkWritten records that a resource has created or updated an object in this apply.
 func (r *Run) MarkWritten(key Key) { r.change(key, func(m *Managed) { m.IsWritten = true }) }
+
+// MarkDeleted records that a resource has deleted an object in this apply.
+func (r *Run) MarkDeleted(key Key) { r.change(key, func(m *Managed) { m.isDeleted = true }) }
+
+// HasDeleted reports whether this apply has deleted an object. It waits for a deletion in progress, because brokers
+// show the object until that ends.
+func (r *Run) HasDeleted(ctx context.Context, key Key) bool {
+	end, err := r.Begin(ctx, key)
+	if err != nil {
+		return false
+	}
+	defer end()
+	return r.Managed(key).isDeleted
+}
 
 // MarkReset sets Managed.IsReset.
 func (r *Run) MarkReset(key Key) { r.change(key, func(m *Managed) { m.IsReset = true }) }

@@ -51,8 +51,8 @@ type Managed struct {
 	intent Intent
 	// holders are the planned resources that have it in state.
 	holders []Owner
-	// isRefreshing: the refresh of a resource that has it in state has begun.
-	isRefreshing bool
+	// isDeleted: a resource has deleted it in this apply.
+	isDeleted bool
 	// refreshed are the types of the refreshed resources that have it in state.
 	refreshed []string
 	// balances, withBrokers and gains are the claims of BalanceKey.
@@ -70,9 +70,7 @@ type Managed struct {
 func (m Managed) IsOwned() bool { return m.IsWritten || len(m.owners) > 0 }
 
 // IsInState reports whether a resource that was refreshed or planned has the object in its state.
-func (m Managed) IsInState() bool {
-	return m.isRefreshing || len(m.refreshed) > 0 || len(m.holders) > 0
-}
+func (m Managed) IsInState() bool { return len(m.refreshed) > 0 || len(m.holders) > 0 }
 
 // registry has the objects of a plan or apply. The zero value is empty.
 type registry struct {

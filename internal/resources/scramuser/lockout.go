@@ -37,8 +37,8 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model, pr
 	return append(diags, r.Run.CheckRisks(ctx, change)...)
 }
 
-// recheck judges the password of a credential that the resource begins to declare. Only that of Terraform or of a
-// protected principal is a risk.
+// recheck judges the password of a credential that the resource begins to declare. In an update, only that of Terraform
+// or of a protected principal is a risk.
 func (r *Resource) recheck(ctx context.Context, config, plan, former model) (result shared.Rechecked[model]) {
 	planned := plan.credential()
 	if planned.User == "" || planned == former.credential() {
@@ -53,6 +53,9 @@ func (r *Resource) recheck(ctx context.Context, config, plan, former model) (res
 		change.Overwritten = r.overwritten(ctx, planned)
 	}
 	result.Diagnostics = r.Run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Takeover, Changes: []riskcheck.Change{change}})
+	if former.Username.IsNull() && !result.Diagnostics.HasError() {
+		result.Diagnostics.Append(r.recheckCreate(ctx, config, plan)...)
+	}
 	return result
 }
 
@@ -104,7 +107,6 @@ const rewrittenKey = "rewritten"
 func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
 	var was, is model
 	resp.Diagnostics.Append(req.State.Get(ctx, &was)...)
-	r.Run.BeginRefresh(was.credential()) // see checkCreate
 	if r.Object.Read(ctx, req, resp); resp.Diagnostics.HasError() || resp.State.Raw.IsNull() {
 		return
 	}
@@ -121,6 +123,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
 	resp.Diagnostics.Append(req.Plan.Get(ctx, &plan)...)
 	resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
+	resp.Diagnostics.Append(resp.Private.SetKey(ctx, plannedFromKey, nil)...)
 
 	if r.Object.Update(ctx, req, resp); !resp.Diagnostics.HasError() && changes(config, plan, state) {
 		resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, rewrittenKey, false)...)

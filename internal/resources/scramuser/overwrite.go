@@ -9,29 +9,92 @@ import (
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/resource"
+	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // importedKey is true in private state from an import until the first write. The state alone does not show an import,
 // because that of a write-only password without a version looks the same.
 const importedKey = "imported"
 
-// checkCreate returns an error if the cluster has no SCRAM credentials. It reports a risk if the credential to create
-// exists and is not in the state, because its clients will no longer be able to log in.
-//
-// Only a plan can check that, because an apply does not read the state, and would stop a rename halfway. An update is
-// not checked either: with count, it often takes over the credential of the next instance.
-func (r *Resource) checkCreate(ctx context.Context, config, plan model) diag.Diagnostics {
-	credential := plan.credential()
-	if r.Run.Kafka == nil || r.Run.Command.IsApplying() || r.Run.Managed(credential).IsInState() {
+// plannedFromKey has the credential of the state in the private state of a plan. Terraform passes it to the second plan
+// of a replacement, which has no state. It is never stored.
+const plannedFromKey = "planned_from"
+
+// replaced returns the former credential in the second plan of a replacement, and otherwise the zero value. In the
+// first plan, it notes that credential.
+func replaced(ctx context.Context, state model, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) kafkaapi.ScramCredential {
+	former, diags := shared.ReadPrivate[kafkaapi.ScramCredential](ctx, req.Private, plannedFromKey)
+	resp.Diagnostics.Append(diags...)
+	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, plannedFromKey, state.credential())...)
+	return former
+}
+
+// checkCreate reports the create of a credential that Kafka has. That includes each replacement, because an apply cannot
+// tell one that creates first from a takeover, and must not be the first to stop it.
+func (r *Resource) checkCreate(ctx context.Context, config, plan model, former kafkaapi.ScramCredential) diag.Diagnostics {
+	isReplacement := former.User != ""
+	if isReplacement && plan.Username.IsUnknown() {
+		plan.Username = types.StringValue(former.User)
+	}
+	if isReplacement && plan.Mechanism.IsUnknown() {
+		plan.Mechanism = types.StringValue(string(former.Mechanism))
+	}
+
+	if isReplacement && plan.credential() == former {
+		return r.Run.ReportInPlan(r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
+			"Terraform replaces the resource of %s. Clients can no longer log in if their password differs from the declared one. "+
+				"To rotate the password, change password or password_wo_version instead, and remove the cause of the replacement, "+
+				"such as -replace or replace_triggered_by.", former)))
+	}
+	return r.checkTakeover(ctx, plan, r.takeoverByCreate(config, plan))
+}
+
+// checkUpdate reports an update that replaces a password which the user has not given up.
+func (r *Resource) checkUpdate(ctx context.Context, config, plan, state model, private shared.PrivateReader) diag.Diagnostics {
+	if plan.credential() != state.credential() {
+		return r.checkTakeover(ctx, plan, r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
+			"Kafka already has %s, and the state of this instance has %s. Clients that use its present password can no longer log in. "+
+				"If a list has shifted under count, use for_each instead, with one moved block from each index to its key. "+
+				"Otherwise, correct username or scram_mechanism. If an interrupted apply wrote this password, accept the risk.",
+			plan.credential(), state.credential())))
+	}
+
+	isImported, diags := shared.ReadPrivate[bool](ctx, private, importedKey)
+	isRewritten, more := shared.ReadPrivate[bool](ctx, private, rewrittenKey)
+	diags.Append(more...)
+
+	hasNoSign := state.Password.IsNull() && state.Version.IsNull()
+	onlyIterations := !plan.Iterations.IsUnknown() && !differs(plan.Password, state.Password) && !differs(plan.Version, state.Version)
+	switch {
+	case hasNoSign && isImported && (r.Run.Kafka == nil || r.Run.ChecksRisks()):
+		finding := r.firstPassword(config, plan)
+		finding.Detail += " To keep the present password, declare neither password, password_wo nor password_wo_version for this instance. " +
+			"If an interrupted apply wrote this password, accept the risk."
+		diags.Append(r.Run.Report(finding)...)
+	case onlyIterations && (!config.PasswordWO.IsNull() || isRewritten):
+		diags.Append(r.Run.ReportInPlan(r.otherIterations(config, plan, state))...)
+	case hasNoSign:
+		diags.Append(r.Run.Report(r.firstPassword(config, plan).WithoutRisk())...)
+	}
+	return diags
+}
+
+// checkTakeover reports the finding if Kafka has the planned credential, which the state of this instance lacks. The
+// states of other resources do not count, because Terraform refreshes them in any order. It returns an error if the
+// cluster has no SCRAM credentials.
+func (r *Resource) checkTakeover(ctx context.Context, plan model, takeover risk.Finding) diag.Diagnostics {
+	if plan.id().IsUnknown() || !r.Run.ChecksRisks() {
 		return nil
 	}
 
-	iterations, err := r.Run.Kafka.ScramIterations(ctx, credential)
+	iterations, err := r.Run.Kafka.ScramIterations(ctx, plan.credential())
 	switch {
 	case errors.Is(err, kafkaapi.ErrUnsupported):
 		return diag.Diagnostics{r.Failed("write", plan, err)}
@@ -39,45 +102,69 @@ func (r *Resource) checkCreate(ctx context.Context, config, plan model) diag.Dia
 		return nil // without permission to read, the plan does not know more
 	case err != nil:
 		return r.Validate(plan, func() error { return err })
-	case r.Run.Managed(credential).IsInState(): // Terraform has begun to refresh the former resource of a rename
-		return nil
 	}
-
-	return r.Run.Report(r.overwrite(config, plan, fmt.Sprintf("Apply replaces an existing password of %q", plan.id().ValueString()), fmt.Sprintf(
-		"Kafka already has %s, and the plan has not found it in the Terraform state. Clients that use its present password can no longer log in. "+
-			"To keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s. "+
-			"Do not declare password_wo_version for it either. If you renamed the resource, add a moved block instead. "+
-			"If an interrupted apply wrote this password, accept the risk.",
-		credential, diagnostics.QuoteHCL(plan.id().ValueString()))))
+	return r.Run.ReportInPlan(takeover)
 }
 
-// checkFirstPassword reports an update that writes a password of which the state has no sign. That is a risk after an
-// import, and otherwise a note.
-func (r *Resource) checkFirstPassword(ctx context.Context, config, plan, state model, private shared.PrivateReader) diag.Diagnostics {
-	if plan.credential() != state.credential() || !state.Password.IsNull() || !state.Version.IsNull() {
+// recheckCreate is checkTakeover for the apply of a create, whose plan may not have known the name or the credential.
+// An update has no such check: the other instances of a shifted list would go on, and leave a credential twice in the state.
+func (r *Resource) recheckCreate(ctx context.Context, config, plan model) diag.Diagnostics {
+	if r.Run.HasDeleted(ctx, plan.credential()) {
 		return nil
 	}
 
+	existing, err := r.Run.ApplyFacts().Recent().Credentials(ctx)
+	switch {
+	case errors.Is(err, kafkaapi.ErrNotAuthorized), err == nil && existing[plan.credential()] == 0:
+		return nil
+	case err != nil:
+		return diag.Diagnostics{r.Failed("write", plan, err, runstate.NothingWritten)}
+	}
+	return r.Run.RecheckRisks(ctx, runstate.Write{Kind: runstate.Takeover, Findings: []risk.Finding{r.takeoverByCreate(config, plan)}})
+}
+
+func replacesPassword(plan model) string {
+	return fmt.Sprintf("Apply replaces an existing password of %q", plan.id().ValueString())
+}
+
+// takeoverByCreate returns the finding about a new resource whose credential exists. Terraform plans a tainted one in the same way.
+func (r *Resource) takeoverByCreate(config, plan model) risk.Finding {
+	return r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
+		"Kafka already has %s, and this instance creates it. Clients that use its present password can no longer log in. "+
+			"If you renamed the resource, add a moved block. If it is tainted, run terraform untaint ADDRESS. "+
+			"Otherwise, to keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s. "+
+			"Do not declare password_wo_version for it either. "+
+			"If an interrupted apply wrote this password, accept the risk. Do the same if you have declared the present password.",
+		plan.credential(), diagnostics.QuoteHCL(plan.id().ValueString())))
+}
+
+// firstPassword returns the finding about an update that writes a password of which the state has no sign.
+func (r *Resource) firstPassword(config, plan model) risk.Finding {
 	replaces, writes := "replaces", "writes"
 	if config.PasswordWO.IsUnknown() || plan.Password.IsUnknown() || plan.Version.IsUnknown() || plan.Iterations.IsUnknown() {
 		replaces, writes = "may replace", "may write"
 	}
-	finding := r.overwrite(config, plan, fmt.Sprintf("Apply %s the existing password of %q", replaces, plan.id().ValueString()), fmt.Sprintf(
+	return r.overwrite(config, plan, fmt.Sprintf("Apply %s the existing password of %q", replaces, plan.id().ValueString()), fmt.Sprintf(
 		"The apply %s the declared password to %s. Its state has neither password nor password_wo_version, "+
 			"as after an import. Clients can no longer log in if their password differs from the declared one.", writes, plan.credential()))
-
-	isImported, diags := shared.ReadPrivate[bool](ctx, private, importedKey)
-	if isImported {
-		finding.Detail += " To keep the present password, declare neither password, password_wo nor password_wo_version for this instance. " +
-			"If an interrupted apply wrote this password, accept the risk."
-	} else {
-		finding = finding.WithoutRisk()
-	}
-	return append(diags, r.Run.Report(finding)...)
 }
 
-// overwrite returns the risk of a lost password. It is a note in an apply, and if the checks for a lockout know more: they
-// have found that loss, or Terraform logs in with the declared password.
+// otherIterations returns the finding about an update whose diff shows only the iterations, although Kafka may have
+// another password than the declared one.
+func (r *Resource) otherIterations(config, plan, state model) risk.Finding {
+	reason, attribute := "The provider cannot compare password_wo with the present password.", "password_wo_version"
+	if config.PasswordWO.IsNull() {
+		reason, attribute = "Another tool has written the credential since Terraform did, and with it a password.", "password"
+	}
+	return r.overwrite(config, plan, fmt.Sprintf("Other iterations also write the password of %q", plan.id().ValueString()), fmt.Sprintf(
+		"Only scram_iterations changes, but the apply also writes the declared password to %s. %s "+
+			"Clients can no longer log in if their password differs from the declared one. "+
+			"To keep the present password, set scram_iterations = %d for only this instance. To rotate it, also change %s.",
+		plan.credential(), reason, state.Iterations.ValueInt64(), attribute))
+}
+
+// overwrite returns the risk of a lost password. It is a note if the checks for a lockout know more: they have found
+// that loss, or Terraform logs in with the declared password.
 func (r *Resource) overwrite(config, plan model, summary, detail string) risk.Finding {
 	credential := plan.credential()
 	isJudged := slices.Contains(r.Run.ProtectedPrincipals, "User:"+credential.User)
@@ -85,7 +172,7 @@ func (r *Resource) overwrite(config, plan model, summary, detail string) risk.Fi
 		isJudged = r.ownChange(config, plan, model{}).Change != risk.UnknownPassword
 	}
 
-	if r.Run.Kafka != nil && (isJudged || !r.Run.ChecksRisks()) {
+	if r.Run.Kafka != nil && isJudged {
 		return risk.Note(summary, detail)
 	}
 	return risk.Harm(risk.Overwrite, "credential/"+credential.User, summary, detail)

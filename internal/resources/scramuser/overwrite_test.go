@@ -3,9 +3,13 @@
 package scramuser_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
@@ -44,44 +48,191 @@ func TestCreateStopsBeforeItReplacesAPassword(t *testing.T) {
 	tf.Empty(r, config)
 }
 
+var rotated = credential("alice", values{"password_wo": "canary-next", "password_wo_version": "2"})
+
+// A moved block gives the state to the new address, so the provider sees the same as in a rotation.
 func TestCredentialInTheStateMayGetAnotherPassword(t *testing.T) {
-	rotated := credential("alice", values{"password_wo": "canary-next", "password_wo_version": "2"})
+	tf, r := withAlice(t)
+	tf.Apply(r.Copy(), rotated).None(t)
 
-	t.Run("rotation", func(t *testing.T) {
-		tf, r := withAlice(t)
-		tf.Apply(r, rotated).None(t)
-	})
+	tf.Apply(r, rotated).None(t)
+	if private := r.Private(); strings.Contains(private, "planned_from") {
+		t.Errorf("The state keeps a note of the plan: %s", private)
+	}
+}
 
-	t.Run("rename", func(t *testing.T) {
-		for _, order := range [][]int{{0, 1}, {1, 0}} {
-			tf, former := withAlice(t)
-			renamed, w := tf.Resource(scramUser), tf.Walk()
-			append(w.Refresh(former), w.Plan(renamed, rotated).Diagnostics...).None(t)
+func TestUpdateStopsBeforeItTakesOverACredential(t *testing.T) {
+	for name, former := range map[string]values{
+		"username":        credential("bob", nil),
+		"scram_mechanism": credential("alice", values{"scram_mechanism": sha256}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			tf, _ := withAlice(t)
+			r := tf.Resource(scramUser)
+			tf.Apply(r, former).None(t)
 
-			tf.ApplyTogether([]*acctest.Resource{former, renamed}, []values{nil, rotated}, []int{0, 1}, order)
-			tf.Empty(renamed, rotated)
-		}
-	})
-
-	t.Run("replacement", func(t *testing.T) {
-		for _, refreshes := range []bool{true, false} {
-			tf, r := withAlice(t)
-			w := tf.Walk()
-			if refreshes {
-				w.Refresh(r).None(t)
-			}
-			p := w.Replace(r, rotated)
-			append(p.Diagnostics, tf.ApplyPlan(p)...).NoErrors(t)
+			tf.Plan(r, credential("carol", nil)).Diagnostics.None(t)
+			tf.Plan(r, rotated).Diagnostics.Stop(t, overwritesAlice).Expect(t, "use for_each", "one moved block from each index to its key")
+			tf.Accepting(overwritesAlice).Apply(r, rotated).Expect(t, "Accepted by accept_risks: "+overwritesAlice)
 			tf.Empty(r, rotated)
-		}
-	})
+		})
+	}
+}
 
-	t.Run("create_before_destroy", func(t *testing.T) {
+// A stop would leave the other instances of a shifted list to go on.
+func TestApplyDoesNotStopAnUpdateWithAnUnknownName(t *testing.T) {
+	tf, _ := withAlice(t)
+	r := tf.Resource(scramUser)
+	tf.Apply(r, credential("bob", nil))
+
+	p := tf.Plan(r, rotated.With("username", acctest.Unknown))
+	append(p.Diagnostics, tf.ApplyWalk().Apply(p, rotated)...).None(t)
+}
+
+func TestPlanStopsEachReplacement(t *testing.T) {
+	for name, planned := range map[string]values{
+		"known":             rotated,
+		"the same password": credential("alice", nil),
+		"unknown name":      rotated.With("username", acctest.Unknown),
+		"unknown mechanism": rotated.With("scram_mechanism", acctest.Unknown),
+	} {
+		t.Run(name, func(t *testing.T) {
+			tf, r := withAlice(t)
+			tf.Walk().Replace(r, planned).Diagnostics.Stop(t, overwritesAlice).Expect(t, "change password or password_wo_version instead")
+
+			accepting, applied := tf.Accepting(overwritesAlice), planned.With("username", "alice").With("scram_mechanism", sha512)
+			for _, start := range []func() *acctest.Walk{accepting.ApplyWalk, accepting.Walk} { // Terraform and OpenTofu
+				start().Apply(accepting.Walk().Replace(r, planned), applied).NoErrors(t)
+
+				p, createsFirst := accepting.Walk().Replace(r, planned), start()
+				append(createsFirst.Make(p, applied), createsFirst.Destroy(p)...).NoErrors(t)
+				tf.Empty(r, applied)
+			}
+		})
+	}
+
+	t.Run("a free name", func(t *testing.T) {
 		tf, r := withAlice(t)
-		p, w := tf.Walk().Replace(r, rotated), tf.ApplyWalk()
-		append(w.Make(p, nil), w.Destroy(p)...).NoErrors(t)
-		tf.Empty(r, rotated)
+		p := tf.Walk().Replace(r, credential("bob", nil))
+		append(p.Diagnostics, tf.ApplyPlan(p)...).None(t)
 	})
+}
+
+func TestApplyStopsACreateThatFindsACredential(t *testing.T) {
+	for name, planned := range map[string]values{"unknown name": rotated.With("username", acctest.Unknown), "saved plan": rotated} {
+		t.Run(name, func(t *testing.T) {
+			tf, other := withAlice(t)
+			tf.Destroy(other)
+			r := tf.Resource(scramUser)
+			p := tf.Plan(r, planned)
+			p.Diagnostics.None(t)
+
+			present := credential("alice", values{"scram_iterations": 5000})
+			tf.Apply(other, present)
+			tf.ApplyWalk().Apply(p, rotated).Stop(t, overwritesAlice).Expect(t, "moved block", "import", "Nothing was written")
+			tf.Empty(other, present)
+
+			tf.Accepting(overwritesAlice).ApplyWalk().Apply(p, rotated).None(t)
+			tf.Empty(r, rotated)
+		})
+	}
+}
+
+func TestApplyMayCreateACredentialThatItHasDeleted(t *testing.T) {
+	tf, former := withAlice(t)
+	first, renamed := tf.Resource(scramUser), tf.Resource(scramUser)
+	planning, applying := tf.Walk(), tf.ApplyWalk()
+
+	// The first create lists the credentials while alice still has hers.
+	applying.Apply(planning.Plan(first, credential("bob", nil)), nil).None(t)
+	applying.Apply(planning.Plan(former, nil), nil).None(t)
+	applying.Apply(planning.Plan(renamed, rotated.With("username", acctest.Unknown)), rotated).None(t)
+	tf.Empty(renamed, rotated)
+}
+
+func TestCreateFailsIfTheApplyCannotListCredentials(t *testing.T) {
+	cluster, tf := protectingAlice(t)
+	listAllUsers(cluster)
+	p := tf.Plan(tf.Resource(scramUser), credential("bob", nil))
+
+	cluster.ControlKey(int16(kmsg.DescribeUserSCRAMCredentials), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		return &kmsg.DescribeUserSCRAMCredentialsResponse{Version: request.GetVersion(), ErrorCode: kerr.UnknownServerError.Code}, nil, true
+	})
+	tf.ApplyPlan(p).One(t).Expect(t, "Cannot write", "Nothing was written")
+}
+
+// inEveryOrder refreshes and plans two resources in each order that Terraform can have, also without a refresh. It
+// fails the test unless exactly these risks stop the plan.
+func inEveryOrder(t *testing.T, tf *acctest.Terraform, both [2]*acctest.Resource, wanted [2]values, want ...string) {
+	t.Helper()
+	// A digit is the refresh of a resource, and a letter its plan.
+	for _, order := range []string{"0a1b", "01ab", "01ba", "10ab", "10ba", "1b0a", "ab", "ba"} {
+		var said acctest.Diagnostics
+		w := tf.Walk()
+		for _, step := range order {
+			if step < 'a' {
+				said = append(said, w.Refresh(both[step-'0'])...)
+			} else {
+				said = append(said, w.Plan(both[step-'a'], wanted[step-'a']).Diagnostics...)
+			}
+		}
+
+		var got []string
+		for _, stop := range said.Errors() {
+			_, id, _ := strings.Cut(stop.Detail, "\nRisk: ")
+			got = append(got, id)
+		}
+		if slices.Sort(got); !slices.Equal(got, want) {
+			t.Errorf("In the order %s, the plan stops for %q, want %q:\n%s", order, got, want, said)
+		}
+	}
+}
+
+func TestStatesOfOtherResourcesDoNotCount(t *testing.T) {
+	tf, alice := withAlice(t)
+	bob, created := tf.Resource(scramUser), tf.Resource(scramUser)
+	tf.Apply(bob, credential("bob", nil))
+
+	t.Log("A rename without a moved block, a list with a new first element, and one that loses its first.")
+	inEveryOrder(t, tf, [2]*acctest.Resource{alice, created}, [2]values{nil, rotated}, overwritesAlice)
+	inEveryOrder(t, tf, [2]*acctest.Resource{alice, created}, [2]values{credential("carol", nil), rotated}, overwritesAlice)
+	inEveryOrder(t, tf, [2]*acctest.Resource{bob, alice}, [2]values{rotated, nil}, overwritesAlice)
+}
+
+func TestOtherIterationsAloneStopBesideAWriteOnlyPassword(t *testing.T) {
+	tf, r := withAlice(t)
+	stronger := credential("alice", values{"scram_iterations": 8192})
+	tf.Plan(r, stronger).Diagnostics.Stop(t, overwritesAlice).Expect(t, "set scram_iterations = 4096", "also change password_wo_version")
+
+	for _, passes := range []values{
+		stronger.With("password_wo_version", "2"),
+		stronger.With("password_wo_version", acctest.Unknown),
+		stronger.With("password_wo", nil).With("password", "canary-next"),
+		stronger.With("scram_iterations", acctest.Unknown),
+	} {
+		tf.Plan(r, passes).Diagnostics.None(t)
+	}
+
+	t.Log("The apply does not stop for iterations that its plan did not know.")
+	tf.ApplyWalk().Apply(tf.Plan(r, stronger.With("scram_iterations", acctest.Unknown)), stronger).None(t)
+
+	tf.Accepting(overwritesAlice).Apply(r, credential("alice", nil)).Expect(t, "Accepted by accept_risks: "+overwritesAlice)
+	tf.Empty(r, credential("alice", nil))
+}
+
+func TestOtherIterationsAloneStopAfterAWriteByAnotherTool(t *testing.T) {
+	tf, r := withAlice(t)
+	declared := ofAlice(values{"password": "canary-leaked", "scram_iterations": 8192})
+	tf.Apply(r, declared.With("scram_iterations", 5000))
+	tf.Apply(r, declared).None(t)
+
+	tf.Accepting(overwritesAlice).Apply(tf.Resource(scramUser), rotated)
+	for range 2 { // the second refresh finds no difference
+		tf.Plan(r, declared).Diagnostics.Stop(t, overwritesAlice).Expect(t, "Another tool", "set scram_iterations = 4096", "also change password.")
+	}
+	tf.Empty(r, declared.With("scram_iterations", 4096))
+	tf.Apply(r, declared.With("password", "canary-third")).None(t)
 }
 
 func TestFirstPasswordOfAnImportedCredentialStops(t *testing.T) {

@@ -150,6 +150,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	plan.ID = plan.id()
 	r.ClaimAndSetPlan(ctx, plan.ID, plan, state, req, resp)
+	former := replaced(ctx, state, req, resp)
 	switch {
 	case runstate.IsInvalid(resp.Diagnostics) || !changes(config, plan, state):
 	case !hasPassword(config):
@@ -160,10 +161,10 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		resp.Diagnostics.AddAttributeError(path.Root("password_wo"), "No password for the SCRAM credential", detail)
 	default:
 		resp.Diagnostics.Append(r.Run.WarnUnencrypted()...)
-		if !req.State.Raw.IsNull() {
-			resp.Diagnostics.Append(r.checkFirstPassword(ctx, config, plan, state, req.Private)...)
-		} else if !plan.ID.IsUnknown() {
-			resp.Diagnostics.Append(r.checkCreate(ctx, config, plan)...)
+		if req.State.Raw.IsNull() {
+			resp.Diagnostics.Append(r.checkCreate(ctx, config, plan, former)...)
+		} else {
+			resp.Diagnostics.Append(r.checkUpdate(ctx, config, plan, state, req.Private)...)
 		}
 	}
 }

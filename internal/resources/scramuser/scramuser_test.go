@@ -136,7 +136,7 @@ func TestLifeCycle(t *testing.T) {
 	// Changed iterations and a missing credential are drift.
 	change(h, t, nil, []kadm.UpsertSCRAM{{User: user, Mechanism: kadm.ScramSha512, Iterations: 8192, Password: "other"}})
 	expect(h, user, stored{sha512: 8192})
-	p := h.Plan(r, config)
+	p := h.Accepting("overwrite:credential/"+user).Plan(r, config)
 	p.Expect(t, acctest.Update, "scram_iterations", 4096)
 	if p.Before["scram_iterations"] != int64(8192) {
 		t.Errorf("The plan shows the iterations as %v, want 8192", p.Before["scram_iterations"])
@@ -179,7 +179,7 @@ func TestBothMechanismsOfAUserInOneApply(t *testing.T) {
 	}
 	for _, iterations := range []int{4096, 5000} {
 		apply(func(user, mechanism string) values {
-			return credential(user, values{"scram_mechanism": mechanism, "scram_iterations": iterations})
+			return credential(user, values{"scram_mechanism": mechanism, "scram_iterations": iterations, "password_wo_version": fmt.Sprint(iterations)})
 		})
 		for _, user := range users {
 			expect(h, user, stored{sha256: int32(iterations), sha512: int32(iterations)})
@@ -218,6 +218,7 @@ func TestUserAlwaysHasACredential(t *testing.T) {
 func TestEveryDeclaredCredentialExistsAfterAnApply(t *testing.T) {
 	h := acctest.NewHarness(t, testbed.Shared(t))
 	user := testbed.UniqueName(t)
+	h.Provider["accept_risks"] = []string{"overwrite:credential/" + user + "?"}
 	h.Shift(scramUser, func(i int, _ bool) values { return credential(fmt.Sprint(user, i), nil) }, func(i int, exists bool) {
 		want := stored{}
 		if exists {

@@ -21,7 +21,7 @@ func TestFirstPasswordOfAnImportedCredentialIsNamed(t *testing.T) {
 		"a stored password":     {imported, values{"password": "canary-next"}, true},
 		"an unknown password":   {imported, values{"password": acctest.Unknown}, true},
 		"a write-only password": {imported, writeOnly, true},
-		"other iterations":      {imported, values{"password_wo": "canary-next", "scram_iterations": 5000}, true},
+		"other iterations":      {imported, writeOnly.With("scram_iterations", 5000), true},
 		"no password":           {imported, nil, false},
 		"no version":            {imported, values{"password_wo": "canary-next"}, false},
 		"only a version":        {imported, values{"password_wo_version": "1"}, false},

@@ -362,7 +362,11 @@ func (o *Object[Model]) remove(ctx context.Context, state Model) error {
 	if o.Run.Managed(key).IsOwned() {
 		return nil
 	}
-	return o.Kind.Remove(ctx, o.Run, state)
+	if err := o.Kind.Remove(ctx, o.Run, state); err != nil {
+		return err
+	}
+	o.Run.MarkDeleted(key)
+	return nil
 }
 
 // Read refreshes the state. It removes the resource if the object does not exist any more.
