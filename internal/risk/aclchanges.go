@@ -27,6 +27,8 @@ type ACLChanges struct {
 	declared, created map[ACL]bool
 	// denies has the new Denies.
 	denies []ACL
+	// areLogins says that the removals stand for deleted credentials: see LoginThreats.
+	areLogins bool
 
 	// guessed has the results of addGuesses.
 	guessed []Use

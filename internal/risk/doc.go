@@ -43,5 +43,6 @@
 //	dialect.go       how versions of Kafka differ in ACLs, and which hosts an ACL matches
 //	aclchanges.go    all changes of ACLs in a plan; access.go: which clients they take access from
 //	uses.go          rules: ACLs and credentials of running applications
+//	logins.go        a user that loses its last credential, as the removal of its Allows
 //	self.go          Terraform as a client, and its own credential
 package risk

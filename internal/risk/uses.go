@@ -202,6 +202,9 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 		return !acl.isKnown() || successor != (ACL{}) && !successor.isKnown()
 	})
 	question := fmt.Sprintf("whether a change of ACLs stops the clients of topic %q", use.Topic)
+	if changes.areLogins {
+		question = fmt.Sprintf("whether a deleted credential stops the clients of topic %q", use.Topic)
+	}
 	object := use.Topic
 	if object == wildcard { // in accept_risks, it would accept every outage
 		object = "acl/all-topics"
@@ -225,6 +228,8 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 		return NotChecked(Outage, object, question, f.Reason.With(use.Seen+" "+plan)), true
 	case dependsOnDefault:
 		return doubt(use, plan, "The result depends on allow.everyone.if.no.acl.found, whose value the brokers hide."), true
+	case changes.areLogins:
+		return lostLogin(use, plan, got), true
 	default:
 		return lostAccess(use, plan, got), true
 	}
@@ -266,6 +271,9 @@ func describePrincipal(principal string) string {
 // describeCauses returns one sentence that names the first changes.
 func describeCauses(causes []ACL, changes *ACLChanges) string {
 	const named = 3
+	if changes.areLogins {
+		return describeLogins(causes)
+	}
 
 	var parts []string
 	for _, acl := range causes[:min(len(causes), named)] {
@@ -408,7 +416,7 @@ func (a Authorizer) readScopes(principal, kind string, t Threat) []scope {
 }
 
 // UsedCredential returns the note about a credential that is deleted or gets a new password, if its user has ACLs on
-// topics in use. Kafka does not show who is logged in, so this is never a risk.
+// topics in use. Kafka does not show who is logged in, so this is no risk. LoginThreats finds the cases that ACLs prove.
 func UsedCredential(user, mechanism string, change CredentialChange, uses []Use) []Finding {
 	if len(uses) == 0 {
 		return nil

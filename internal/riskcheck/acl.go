@@ -88,19 +88,25 @@ func aclOutages(ctx context.Context, f *Facts, a *ACL) []risk.Finding {
 	changes, unlock := f.aclChanges.lock()
 	threats := facts.Threats(a.recorded, changes)
 	unlock()
+	if len(threats) == 0 {
+		return nil
+	}
+	return a.fewer(f, f.outages(ctx, f.ACLsWithDefault(ctx), threats, &f.aclChanges))
+}
 
+// outages judges threats against the uses of their resources, and returns each risk once.
+func (f *Facts) outages(ctx context.Context, facts risk.ACLFacts, threats []risk.Threat, planned *plannedACLs) []risk.Finding {
 	var findings []risk.Finding
 	for _, threat := range threats {
 		uses := f.Uses(ctx, threat)
-		withDefault := f.ACLsWithDefault(ctx)
 
-		changes, unlock := f.aclChanges.lock()
-		findings = append(findings, withDefault.Outages(threat, uses, changes)...)
+		changes, unlock := planned.lock()
+		findings = append(findings, facts.Outages(threat, uses, changes)...)
 		unlock()
 	}
 
 	slices.SortStableFunc(findings, func(a, b risk.Finding) int { return cmp.Compare(a.Object, b.Object) })
-	return a.fewer(f, slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() }))
+	return slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() })
 }
 
 // aclExposures reads the offsets only of topics that lose their last ACL, and none on a closed cluster.

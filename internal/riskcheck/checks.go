@@ -56,6 +56,7 @@ var checks = []check{
 	{"Terraform's own credential", on(ownCredential), fails},
 	{"the credential of a protected principal", on(protectedCredential), fails},
 	{"the applications that log in with a credential", on(usedCredential), notes},
+	{"the applications that lose their only login", on(lostLogin), fails},
 
 	// TopicDeletion
 	{"the records of a deleted topic", on(deletedRecords), fails},

@@ -3,6 +3,7 @@
 package riskcheck
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,12 +14,16 @@ import (
 
 // Credentials is the change of one kafka_user_scram_credential. A resource that gets another user has several parts.
 type Credentials struct {
-	alone
 	// Own is the credential with which Terraform logs in, and Other one that the resource has in its state.
 	Own, Other Credential
 	// Overwritten is another one that may exist in Kafka, and that the resource begins to declare.
 	Overwritten Credential
+	// Deleted is the credential that the resource gives up, whoever logs in with it. It is the zero value if the
+	// new name is unknown or Kafka has it, as in a shifted list.
+	Deleted kafkaapi.ScramCredential
 }
+
+func (c Credentials) record(f *Facts) { f.deletedCredentials.Store(c.Deleted, true) }
 
 // Credential is the change of one credential. The zero value has none.
 type Credential struct {
@@ -78,4 +83,39 @@ func (c Credential) used(ctx context.Context, f *Facts) []risk.Finding {
 		return []risk.Finding{c.unlisted()}
 	}
 	return risk.UsedCredential(c.User, c.Mechanism, c.Change, uses)
+}
+
+// lostLogin judges the deletion of a user's last credential like the removal of its Allows. It takes the cluster for
+// closed, because a client without a login cannot use an open topic either.
+func lostLogin(ctx context.Context, f *Facts, c Credentials) []risk.Finding {
+	user := c.Deleted.User
+	if user == "" {
+		return nil
+	}
+
+	facts, reason, apply := f.ACLs(ctx)
+	if !apply {
+		return nil
+	}
+	existing, err := f.Credentials(ctx)
+	if reason = cmp.Or(reason, notRead(err)); reason.IsSet() {
+		return []risk.Finding{risk.LoginNotRead(user, reason)}
+	}
+
+	stays := func(mechanism kafkaapi.Mechanism) bool {
+		credential := kafkaapi.ScramCredential{User: user, Mechanism: mechanism}
+		_, isDeleted := f.deletedCredentials.Load(credential)
+		return existing[credential] > 0 && !isDeleted
+	}
+	if existing[c.Deleted] == 0 || stays(kafkaapi.MechanismScramSHA256) || stays(kafkaapi.MechanismScramSHA512) {
+		return nil
+	}
+
+	facts.Unprotected = risk.Closed
+	logins, unlock := f.lostLogins.lock()
+	threats := facts.LoginThreats("User:"+user, logins)
+	unlock()
+
+	findings := f.outages(ctx, facts, threats, &f.lostLogins)
+	return shorten(slices.DeleteFunc(findings, risk.Finding.IsNote), f.settings.Policy) // usedCredential has the note
 }

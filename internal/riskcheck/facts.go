@@ -4,6 +4,7 @@ package riskcheck
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -22,6 +23,10 @@ type Facts struct {
 
 	changes      *plannedChanges
 	replacements plannedReplacements
+
+	// deletedCredentials has a kafkaapi.ScramCredential for each, and lostLogins the Allows of the users that keep none.
+	deletedCredentials sync.Map
+	lostLogins         plannedACLs
 
 	aclChanges       plannedACLs
 	acls             lazy.Cell[listedACLs]

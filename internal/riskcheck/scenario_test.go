@@ -37,7 +37,7 @@ type scenario struct {
 func casesByCheck() map[string]cases {
 	all := map[string]cases{}
 	for _, some := range []map[string]cases{
-		aclCases(), credentialCases(), topicCases(), brokerCases(), partitionCases(), quotaCases(), deletionCases(), replacementCases(),
+		aclCases(), credentialCases(), loginCases(), topicCases(), brokerCases(), partitionCases(), quotaCases(), deletionCases(), replacementCases(),
 		movedCases(), leaderlessCases(),
 	} {
 		maps.Copy(all, some)

@@ -34,6 +34,12 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model, pr
 	if planned != state.credential() && planned.User != "" && planned.Mechanism != "" && !r.Run.Kafka.LogsInWith(planned) {
 		change.Overwritten = r.overwritten(ctx, planned)
 	}
+
+	// An unknown name may stay the same, and checkUpdate stops for one that Kafka has.
+	isTakeover := change.Overwritten.Change == risk.OtherPassword && change.Overwritten.Err == nil
+	if planned != state.credential() && !plan.id().IsUnknown() && !isTakeover {
+		change.Deleted = state.credential()
+	}
 	return append(diags, r.Run.CheckRisks(ctx, change)...)
 }
 

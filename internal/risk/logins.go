@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package risk
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+)
+
+// LoginThreats records the loss of a user's last credential as the removal of all its Allows, and returns the threats
+// for Outages. logins must have no changes of real ACLs, because the rules about those would count the Allows as deleted.
+func (f ACLFacts) LoginThreats(principal string, logins *ACLChanges) []Threat {
+	logins.areLogins = true
+
+	var removals []ACLChange
+	for _, acl := range slices.SortedFunc(slices.Values(f.byPrincipal[principal]), compareACLs) {
+		if acl.Permission == allow {
+			removals = append(removals, logins.Record(ACLChange{Removed: acl}, false))
+		}
+	}
+
+	var threats []Threat
+	for _, removal := range removals {
+		threats = append(threats, f.Threats(removal, logins)...)
+	}
+	return threats
+}
+
+// LoginNotRead returns the finding about a deleted credential if the ACLs or the other credentials could not be listed.
+// It is quiet, because UsedCredential has a note.
+func LoginNotRead(user string, reason Reason) Finding {
+	return NotChecked(Outage, "credential/"+user, fmt.Sprintf("whether running applications log in as %q", user), reason).Quietly()
+}
+
+// describeLogins is describeCauses for the Allows of users that lose their login.
+func describeLogins(causes []ACL) string {
+	var users []string
+	for _, acl := range causes {
+		users = append(users, describePrincipal(acl.Principal))
+	}
+	slices.Sort(users)
+	return "This plan deletes every present credential of " + display.Names(slices.Compact(users)) + "."
+}
+
+func lostLogin(use Use, plan string, got impact) Finding {
+	summary := fmt.Sprintf("Producers of topic %q will lose their login", use.Topic)
+	stop := "stop the producers first, and wait until their last record is an hour old."
+	if use.Group != "" {
+		summary, stop = fmt.Sprintf("Group %q of topic %q will lose its login", use.Group, use.Topic), "stop the application first."
+	}
+
+	return Harm(Outage, use.Topic, summary, strings.Join([]string{use.Seen, plan, got.describeLoss("has this access")}, " ")+
+		" Their open connections work until the next login.\n\n"+
+		"If the user must stay, declare it again. A job that runs without its variables can cause this plan. "+
+		"If you only renamed the resource, add a moved block. "+
+		"If a list has shifted under count, use for_each instead, with one moved block from each index to its key. "+
+		"To change the user or the mechanism, add a second resource, and move the clients to it first. "+
+		"If the login must end, "+stop)
+}
