@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"runtime"
 	"syscall"
+	"time"
 
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6/tf6server"
 
@@ -43,6 +44,13 @@ func untilInterrupt() context.Context {
 	return ctx
 }
 
+// delaySIGTERM keeps the provider running for ten seconds after SIGTERM. Some CI systems send it to all processes of a
+// cancelled job, and Terraform then needs the provider to end its writes. The plugin library already ignores SIGINT.
+func delaySIGTERM() {
+	terminated, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	context.AfterFunc(terminated, func() { time.AfterFunc(10*time.Second, func() { os.Exit(1) }) })
+}
+
 func main() {
 	if commit != "" {
 		version += "+" + commit // build metadata, as semantic versioning writes it
@@ -66,6 +74,7 @@ func main() {
 	}
 	if !*debug {
 		provider.QuietSDKLogs()
+		delaySIGTERM()
 	}
 
 	ballast := provider.Ballast()

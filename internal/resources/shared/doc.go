@@ -8,6 +8,6 @@
 //	owner.go       tells planned resources of one type apart
 //	state.go       private state, imports, and the state that other providers wrote
 //	refreshed.go   the state of a destroyed resource as its plan has refreshed it
-//	timeouts.go    the timeouts block
+//	timeouts.go    the timeouts block, and the time that a write gets after an interrupt
 //	validators.go  validators of attributes
 package shared

@@ -301,6 +301,8 @@ func (o *Object[Model]) apply(
 
 	key := o.Kind.Key(plan)
 	end, err := o.Run.Begin(ctx, key)
+	ctx, cancelWrite := outlastInterrupt(ctx)
+	defer cancelWrite()
 	if err == nil {
 		o.Run.MarkWritten(key)
 		err = o.Kind.Write(ctx, o.Run, config, plan, former)

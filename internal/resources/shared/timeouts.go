@@ -70,3 +70,22 @@ func WithTimeout(
 	diags.Append(more...)
 	return context.WithTimeout(ctx, limit)
 }
+
+// timeAfterInterrupt is how long a write may go on after an interrupt. Some CI systems kill a cancelled job after ten seconds.
+const timeAfterInterrupt = 5 * time.Second
+
+// outlastInterrupt returns the context for a write that begins now. Kafka stores a write that was sent, so the state
+// would lack it if an interrupt ended the wait at once. The deadline stays, and no write begins after an interrupt.
+func outlastInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
+	if ctx.Err() != nil {
+		return ctx, func() {}
+	}
+
+	deadline, _ := ctx.Deadline() // WithTimeout has set it
+	write, cancel := context.WithDeadline(context.WithoutCancel(ctx), deadline)
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(timeAfterInterrupt, cancel) })
+	return write, func() {
+		stop()
+		cancel()
+	}
+}
