@@ -248,7 +248,7 @@ func quotaOf(rate int) func(string) values {
 
 func credentialOf(iterations int) func(string) values {
 	return func(name string) values {
-		return values{"username": name, "scram_mechanism": "SCRAM-SHA-256", "scram_iterations": iterations, "password_wo": "canary-password", "password_wo_version": "1"}
+		return values{"username": name, "scram_mechanism": "SCRAM-SHA-256", "scram_iterations": iterations, "password_wo": "canary-password", "password_wo_version": fmt.Sprint(iterations)}
 	}
 }
 

@@ -110,7 +110,7 @@ func TestACLsOfARunningConsumer(t *testing.T) {
 
 	a.becomePlanUser()
 	a.Plan(onGroup, nil).Diagnostics.Stop(t, id).Expect(t, a.name+`" has 1 member`, "moved block")
-	a.Plan(a.credential, nil).Diagnostics.OneWarning(t).Expect(t, "credential may stop", a.topic, "has 1 member")
+	a.Plan(a.credential, nil).Diagnostics.Stop(t, id).Expect(t, "will lose its login", a.topic, "has 1 member")
 
 	a.Plan(a.credential, credentialOf(a.name).With("scram_iterations", 8192)).Diagnostics.OneWarning(t).Expect(t, "password again")
 
