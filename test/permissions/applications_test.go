@@ -295,6 +295,6 @@ func TestProtectedPrincipal(t *testing.T) {
 	rotated := config.With("password", "rotated").With("scram_iterations", 8192)
 	a.admin.Accepting("overwrite:credential/"+a.name).Apply(a.Resource(a.credential.Type), rotated)
 	a.Plan(a.credential, config).Diagnostics.One(t).Expect(t, "new password", id)
-	a.admin.Apply(a.credential, config)
+	a.admin.Accepting("overwrite:credential/"+a.name).Apply(a.credential, config)
 	a.Plan(a.credential, config.With("scram_iterations", 8192)).Diagnostics.None(t)
 }
