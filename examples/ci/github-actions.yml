@@ -16,7 +16,7 @@ env:
   KAFKA_CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw
   KAFKA_TLS_ENABLED: "true"
   KAFKA_SASL_MECHANISM: SCRAM-SHA-512
-  # The plan and the apply both check risks. They also stop if they cannot check these two.
+  # The plan also stops if it cannot check these two risks.
   KAFKA_FAIL_ON_RISKS: outage,lockout
   KAFKA_ACCEPT_RISKS: ${{ vars.KAFKA_ACCEPT_RISKS }}
   KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply

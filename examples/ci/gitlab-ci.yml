@@ -8,7 +8,7 @@ variables:
   KAFKA_TLS_ENABLED: "true"
   KAFKA_SASL_MECHANISM: SCRAM-SHA-512
   SUMMARY_FILE: summary.txt
-  # The plan and the apply both check risks. They also stop if they cannot check these two.
+  # The plan also stops if it cannot check these two risks.
   KAFKA_FAIL_ON_RISKS: outage,lockout
   KAFKA_ACCEPT_RISKS: "" # a variable of the project or the pipeline overrides it
   KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply

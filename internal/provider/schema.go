@@ -81,6 +81,7 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(shared.Glob)},
 				MarkdownDescription: "Names or patterns of configs that other tools manage. Resources ignore these configs unless they declare " +
 					"them. If a resource stops declaring a config, the apply resets it once, even if it is listed here. " +
+					"The plan stops if that reset is a risk, for example if it shortens the retention of stored records. " +
 					"`*` matches any text, `?` one character, `[a-z]` one character of a range. Default: none. " +
 					"Environment variable: `KAFKA_UNMANAGED_KEYS`, separated by commas or line breaks.",
 			},

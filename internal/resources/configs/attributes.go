@@ -74,6 +74,7 @@ func Attributes(noun string) map[string]schema.Attribute {
 			Validators:  []validator.Set{setvalidator.ValueStringsAre(shared.Glob)},
 			MarkdownDescription: "Names or patterns of configs that other tools manage. The resource ignores these configs unless it " +
 				"declares them. If you stop declaring a config, the apply resets it once, even if it is listed here. " +
+				"The plan stops if that reset is a risk, for example if you add the entry in the same change. " +
 				"`*` matches any text, `?` one character, `[a-z]` one character of a range. " +
 				"With `[\"*\"]`, the resource manages only the configs that it declares. The " +
 				"`unmanaged_keys` of the provider apply as well. If you remove a name, the reset of that config takes " +
