@@ -1,9 +1,0 @@
-# Replace the resource block with this block. Terraform forgets the topic, and its configs stay as they are.
-# Before Terraform 1.7 and OpenTofu 1.10, run terraform state rm instead.
-removed {
-  from = kafka_topic_config.former
-
-  lifecycle {
-    destroy = false
-  }
-}
