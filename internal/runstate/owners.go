@@ -146,8 +146,10 @@ func (r *Run) MarkReset(key Key) { r.change(key, func(m *Managed) { m.IsReset = 
 // MarkReleased sets Managed.IsReleased.
 func (r *Run) MarkReleased(key Key) { r.change(key, func(m *Managed) { m.IsReleased = true }) }
 
-// MarkImported sets Managed.IsImported.
-func (r *Run) MarkImported(key Key) { r.change(key, func(m *Managed) { m.IsImported = true }) }
+// MarkImported adds a type to Managed.ImportedBy.
+func (r *Run) MarkImported(key Key, typeName string) {
+	r.change(key, func(m *Managed) { m.ImportedBy = append(m.ImportedBy, typeName) })
+}
 
 // MarkAdded sets Managed.AddedKeys.
 func (r *Run) MarkAdded(key ConfigsKey, added []string) {

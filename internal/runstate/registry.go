@@ -40,8 +40,8 @@ type Managed struct {
 	IsReset bool
 	// IsReleased: this apply has destroyed a resource of the object, whether or not that has changed the object.
 	IsReleased bool
-	// IsImported: a resource has imported the object in this plan.
-	IsImported bool
+	// ImportedBy are the types of the resources that have imported the object in this plan.
+	ImportedBy []string
 	// AddedKeys are the configs that the platform has set on a topic that this process has created.
 	AddedKeys []string
 

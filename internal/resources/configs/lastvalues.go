@@ -64,7 +64,7 @@ func (o *operation) lastOf(change configset.Change) map[string]*string {
 	}
 
 	known := o.remembered.lastValues(o.prior)
-	if o.Run.Managed(claimed(o.Entity)).IsImported {
+	if slices.Contains(o.Run.Managed(claimed(o.Entity)).ImportedBy, o.Type) {
 		known = nil // the import block of this plan has only found them
 	}
 

@@ -23,6 +23,8 @@ import (
 type Part struct {
 	Run   *runstate.Run
 	Rules Rules
+	// Type is the type name of the resource.
+	Type string
 	// Optional: a configuration without a config attribute leaves the configs as they are. If it is not set,
 	// such a configuration resets them all.
 	Optional bool
@@ -172,7 +174,7 @@ type Planned struct {
 	Plain []string
 	// Reported are the resets that the resource itself reports as the risk overwrite.
 	Reported []string
-	// Last is that of riskcheck.Configs.
+	// Last has the values that the resource last wrote or imported for the keys of the change. See lastOf.
 	Last map[string]*string
 	// Secrets are the declared values that must not be shown.
 	Secrets []string

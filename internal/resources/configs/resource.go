@@ -161,7 +161,7 @@ func (r *Resource[M, P]) ImportState(ctx context.Context, req resource.ImportSta
 // Configure takes the provider's client.
 func (r *Resource[M, P]) Configure(_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse) {
 	if run, ok := req.ProviderData.(*runstate.Run); ok {
-		r.part = &Part{Run: run, Rules: r.Rules(run)}
+		r.part = &Part{Run: run, Rules: r.Rules(run), Type: r.Type}
 	}
 }
 

@@ -77,7 +77,7 @@ func (p *Part) refreshed(
 
 	noted := private{Declared: remembered.Declared, Types: types, Added: remembered.Added, ShownAsDefault: asDefault}
 	if remembered.Imported {
-		p.Run.MarkImported(claimed(r.Entity))
+		p.Run.MarkImported(claimed(r.Entity), p.Type)
 	} else {
 		noted.noteLast(remembered.lastValues(prior), next, unmanaged)
 	}

@@ -70,7 +70,7 @@ func (r *Resource) Configure(_ context.Context, req resource.ConfigureRequest, _
 	if run, ok := req.ProviderData.(*runstate.Run); ok {
 		r.run = run
 		r.replicas = assignment.New(run)
-		r.configs = &configs.Part{Run: run, Rules: configs.TopicRules(run), Optional: true}
+		r.configs = &configs.Part{Run: run, Rules: configs.TopicRules(run), Type: typeName, Optional: true}
 	}
 }
 

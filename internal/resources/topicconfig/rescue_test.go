@@ -115,6 +115,13 @@ func TestNewResourceOrImportBlockFindsTheValueOfSomebodyElse(t *testing.T) {
 	}
 }
 
+func TestImportOfAnotherResourceDoesNotTakeAValueFromItsWriter(t *testing.T) {
+	c, r := rescued(t, typeName, retention(thirtyDays), nil)
+	planning := c.tf.Walk()
+	planning.Import(c.tf.Resource(wholeTopic), orders).None(t)
+	planning.Plan(r, declare(orders, retention(sevenDays))).Diagnostics.None(t)
+}
+
 func TestUnmanagedValueIsThatOfSomebodyElse(t *testing.T) {
 	c, r := configWrite{resource: typeName, outside: retention(thirtyDays), from: leaving("retention.*")}.start(t)
 	c.produce()
