@@ -30,7 +30,7 @@ func (c Inheritance) replacesOutside(e Edit, key string) bool {
 		return false
 	}
 	present, isSet := c.setOn(e, key)
-	return isSet && (last == nil || keepsMore(key, present, configset.Trim(*last)))
+	return isSet && (last == nil || KeepsMore(key, present, configset.Trim(*last)))
 }
 
 // keptValue is a present value that keeps records, and that the user may not mean to give up.
@@ -60,7 +60,7 @@ func (c Inheritance) keptValues(effect Effect, edits []Edit) (values []keptValue
 			if !slices.ContainsFunc(c.allEdits(), func(e Edit) bool { return slices.Contains(e.Hidden, config.key) }) {
 				line = fmt.Sprintf("%q = %q", line, present)
 			}
-			if isSet && keepsMore(config.key, present, config.will) {
+			if isSet && KeepsMore(config.key, present, config.will) {
 				values = append(values, keptValue{c.objectOf(e), line, isReset})
 			}
 		}

@@ -150,8 +150,8 @@ func (c ConfigChange) lowersForCompaction(key string) bool {
 	return mayInclude(c.will(cleanupPolicy), "compact") && limitOf(c.will(key)) < limitOf(c.was(key))
 }
 
-// keepsMore reports whether one value of a config lets Kafka keep records that another one does not.
-func keepsMore(key, value, than string) bool {
+// KeepsMore reports whether one value of a config lets Kafka keep records that another one does not.
+func KeepsMore(key, value, than string) bool {
 	switch key {
 	case retentionMs, retentionBytes, minCompactionLag, tombstoneRetention:
 		return limitOf(value) > limitOf(than)
@@ -167,7 +167,7 @@ func keepsMore(key, value, than string) bool {
 // them one by one, because a topic can have its own value of another.
 func (c ConfigChange) Shortenings() (differences []string) {
 	for _, key := range RetentionKeys() {
-		if keepsMore(key, c.was(key), c.will(key)) {
+		if KeepsMore(key, c.was(key), c.will(key)) {
 			differences = append(differences, c.difference(key))
 		}
 	}

@@ -243,7 +243,7 @@ func (o *operation) store(ctx context.Context, change configset.Change) error {
 
 // send sends the write unless its validation or one of its last checks fails.
 func (o *operation) send(ctx context.Context, planned Planned) error {
-	if err := o.recheckSlips(ctx, planned.Change); err != nil {
+	if err := o.recheckWrittenSlips(ctx, planned.Change); err != nil {
 		return err
 	}
 

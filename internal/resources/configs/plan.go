@@ -69,7 +69,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 		o.warnUnmanaged(planned)
 	}
 	o.checkUpdate(ctx, change)
-	o.diags.Append(p.CheckSlips(r, o.prior.Values(), o.diags)...)
+	o.diags.Append(p.CheckSlips(r, o.withRepairs(o.prior.Values()), o.diags)...)
 	return planned, o.diags
 }
 

@@ -43,8 +43,8 @@ func (p *Part) RecheckSlips(ctx context.Context, r Request, present map[string]s
 	})
 }
 
-// recheckSlips is RecheckSlips for the values that a change writes.
-func (o *operation) recheckSlips(ctx context.Context, change configset.Change) error {
+// recheckWrittenSlips is RecheckSlips for the values that a change writes.
+func (o *operation) recheckWrittenSlips(ctx context.Context, change configset.Change) error {
 	declared := configset.Change{Set: o.Config.desired().Config}
 	unwritten := declared.Only(without(declared.Keys(), slices.Collect(maps.Keys(change.Set))))
 
@@ -52,10 +52,24 @@ func (o *operation) recheckSlips(ctx context.Context, change configset.Change) e
 	if o.current != nil {
 		stored = o.current.OwnValues()
 	}
-	if o.diags.Append(o.RecheckSlips(ctx, o.Request, unwritten.AppliedTo(stored))...); o.diags.HasError() {
+	if o.diags.Append(o.RecheckSlips(ctx, o.Request, o.withRepairs(unwritten.AppliedTo(stored)))...); o.diags.HasError() {
 		return errStopped
 	}
 	return nil
+}
+
+// withRepairs returns the present values as they were before drift that keeps no more records. The repair of a purge by
+// hand must not stop for the unit of a retention that the resource had all along.
+func (o *operation) withRepairs(present map[string]string) map[string]string {
+	last, declared := o.remembered.lastValues(o.prior), o.Config.desired().Config
+	for _, topicKey := range risk.RetentionKeys() {
+		key := keyAt(o.Entity, topicKey)
+		value, isSet := present[key]
+		if was := last[key]; isSet && was != nil && configset.Equal(configset.Long, *was, declared[key]) && !risk.KeepsMore(topicKey, value, *was) {
+			present[key] = *was
+		}
+	}
+	return present
 }
 
 func (r Request) slips(present map[string]string) []risk.Finding {

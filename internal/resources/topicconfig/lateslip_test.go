@@ -66,6 +66,20 @@ func TestApplyPassesASlipThatIsStoredAlready(t *testing.T) {
 	}
 }
 
+func TestRepairOfAPurgeRestoresAnOddRetention(t *testing.T) {
+	odd := declare(orders, retention("31536000"))
+	c, r := configWrite{resource: typeName, outside: retention("31536000"), from: odd}.start(t)
+
+	c.changeByHand(retention("1000"))
+	c.tf.Plan(r, declare(orders, retention("604800"))).Diagnostics.Stop(t, slipOfOrders)
+	c.tf.Apply(r, odd).None(t)
+	c.expectWrites(1)
+
+	// An operator may have corrected the unit.
+	c.changeByHand(retention("31536000000"))
+	c.tf.Plan(r, odd).Diagnostics.Stop(t, slipOfOrders)
+}
+
 // A stop would leave the topic without its configs, or the cluster without the topic.
 func TestCreateAfterADestroyOnlyWarnsOfASlip(t *testing.T) {
 	topic := values{"name": "new", "deletion_protection": false}
