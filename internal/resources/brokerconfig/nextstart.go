@@ -51,7 +51,7 @@ func checkNextStart(planned configs.Planned, brokers []plannedBroker) []risk.Fin
 
 	return []risk.Finding{risk.Harm(risk.DataLoss, riskcheck.Object(planned.Entity), summary, fmt.Sprintf(
 		"%s Its static values keep fewer records:\n\n%s\n\n"+
-			"To keep the records, put the dynamic values of these configs into server.properties, and restart the broker before you apply.\n\n%s",
+			"To keep the records, change server.properties as follows, and restart the broker before you apply.\n\n%s",
 		effect, strings.Join(losses, "\n"), causes))}
 }
 
@@ -131,8 +131,14 @@ func (b plannedBroker) stepAtStart(key string) string {
 	if i < 0 || static.Name == "" {
 		return ""
 	}
+
+	// A restart before the apply must pass too. Kafka goes from 3 to 1, but not from 1 to 3.
+	number := "new"
+	if stepOf(will, b.inherited(b.was, key)).isTooLarge() {
+		number = "former"
+	}
 	return fmt.Sprintf("A broker starts with %d and can only go to a number from %s in one step. "+
-		"Set the new number in server.properties too, before the next restart.", steps[i].from, steps[i].allowed())
+		"Set the %s number in server.properties too, before the next restart.", steps[i].from, steps[i].allowed(), number)
 }
 
 // conflictAtStart: if one change has a general config of listeners, Kafka rejects it if a running listener also gets

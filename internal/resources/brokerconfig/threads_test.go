@@ -17,6 +17,8 @@ func TestValuesThatAStartRejects(t *testing.T) {
 		{set: "num.io.threads=32"}:                                                        "", // the broker rejects it now
 		{stored: "num.io.threads=16", set: "num.io.threads=17"}:                           "starts with 8 and can only go to a number from 4 to 16",
 		{stored: "num.io.threads=4", set: "num.io.threads=3"}:                             "from 4 to 16",
+		{stored: "num.io.threads=4", set: "num.io.threads=2"}:                             "Set the new number",
+		{stored: "num.io.threads=5", set: "num.io.threads=2"}:                             "Set the former number",
 		{stored: "num.io.threads=32", set: "num.io.threads=16"}:                           "",
 		{stored: "num.io.threads=16", reset: "num.io.threads"}:                            "",
 		{stored: "num.io.threads=16", set: "num.io.threads=32", static: "process.roles="}: "",
