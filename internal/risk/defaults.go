@@ -40,7 +40,7 @@ func (c Inheritance) causesAt(broker int32) []cause {
 	for edits, effect := range added(c, broker, judge, Effect.isWithin) {
 		causes = append(causes, cause{
 			Effect: effect, others: placesOf(edits[:len(edits)-1]), arrivals: c.Arrivals,
-			requests: requestsOf(edits), resetOf: c.resetBehind(effect, edits, judge), kept: c.keptValues(effect, edits),
+			requests: requestsOf(edits), resetOf: c.resetBehind(effect, edits, judge), kept: c.valuesGivenUp(effect, edits),
 		})
 	}
 	return causes

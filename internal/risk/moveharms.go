@@ -26,7 +26,7 @@ func (m Moved) Loss() Loss {
 
 			found := cause{
 				Effect: effect, brokers: []int32{r.To}, others: placesOf(withoutMove(edits)),
-				requests: requestsOf(edits), resetOf: r.resetBehind(effect, edits, judge), kept: r.keptValues(effect, edits),
+				requests: requestsOf(edits), resetOf: r.resetBehind(effect, edits, judge), kept: r.valuesGivenUp(effect, edits),
 			}
 			i := slices.IndexFunc(loss.causes, func(o cause) bool { return o.isLike(found) && o.brokers[0] == r.To })
 			if i < 0 {

@@ -36,14 +36,14 @@ func (c Inheritance) replacesOutside(e Edit, key string) bool {
 // keptValue is a present value that keeps records, and that the user may not mean to give up.
 type keptValue struct {
 	of Configured
-	// line declares the value. It is only the name of the config if the value must not be shown.
+	// line declares the value. It only names the config if the value must not be shown.
 	line string
 	// isReset is false if somebody else has set the value, and the plan writes another one.
 	isReset bool
 }
 
-// keptValues returns those that edits give up for an effect. The stop of a tainted resource has a remedy of its own.
-func (c Inheritance) keptValues(effect Effect, edits []Edit) (values []keptValue) {
+// valuesGivenUp returns the kept values that edits give up for an effect. The stop of a tainted resource has a remedy of its own.
+func (c Inheritance) valuesGivenUp(effect Effect, edits []Edit) (values []keptValue) {
 	if c.Planned.IsTainted {
 		return nil
 	}
@@ -56,9 +56,10 @@ func (c Inheritance) keptValues(effect Effect, edits []Edit) (values []keptValue
 			}
 
 			present, isSet := c.setOn(e, config.key)
-			line := ConfigChange{OfBroker: e.Level != TopicLevel}.name(config.key)
-			if !slices.ContainsFunc(c.allEdits(), func(e Edit) bool { return slices.Contains(e.Hidden, config.key) }) {
-				line = fmt.Sprintf("%q = %q", line, present)
+			name := ConfigChange{OfBroker: e.Level != TopicLevel}.name(config.key)
+			line := fmt.Sprintf("%q = %q", name, present)
+			if slices.ContainsFunc(c.allEdits(), func(e Edit) bool { return slices.Contains(e.Hidden, config.key) }) {
+				line = "the present value of " + name
 			}
 			if isSet && KeepsMore(config.key, present, config.will) {
 				values = append(values, keptValue{c.objectOf(e), line, isReset})

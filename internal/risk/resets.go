@@ -106,7 +106,7 @@ type shorteningReset struct {
 func (r shorteningReset) finding() Finding {
 	summary, limit := fmt.Sprintf("Reset of the configs of %s shortens a retention", r.of.Title), "inherited"
 	if slices.ContainsFunc(r.loss.keptValues(), func(v keptValue) bool { return v.of == r.of && !v.isReset }) {
-		summary, limit = fmt.Sprintf("Change of %s shortens a retention set outside Terraform", r.of.Title), "new"
+		summary, limit = fmt.Sprintf("Change of %s may undo a retention set outside Terraform", r.of.Title), "new"
 	}
 
 	orRaise := "Or raise the inherited value in an earlier apply. "

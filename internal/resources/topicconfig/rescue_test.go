@@ -15,7 +15,7 @@ import (
 const (
 	threeDays, sevenDays, thirtyDays = "259200000", "604800000", "2592000000"
 
-	setOutside = `Change of topic "orders" shortens a retention set outside Terraform`
+	setOutside = `Change of topic "orders" may undo a retention set outside Terraform`
 )
 
 // blocks has the two resources that write the retention of a topic.
