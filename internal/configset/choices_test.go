@@ -15,7 +15,7 @@ func TestChoicesThatKafkaRejects(t *testing.T) {
 		"compression.type=none":                 true,
 		"log.message.timestamp.type=createtime": true,
 
-		"log.cleanup.policy= delete , compact ":    false,
+		"log.cleanup.policy= delete , compact":     false,
 		"log.cleanup.policy=":                      false,
 		"log.cleanup.policy=${env:POLICY}":         false,
 		"compression.type=ZSTD":                    false,

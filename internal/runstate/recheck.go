@@ -54,7 +54,9 @@ const (
 )
 
 // showsAccepted reports whether the accepted risks of such a write are warnings, because no plan has shown them.
-func (k WriteKind) showsAccepted() bool { return k == Drift || k == Untracked || k == Minimum || k == Tainted }
+func (k WriteKind) showsAccepted() bool {
+	return k == Drift || k == Untracked || k == Minimum || k == Tainted
+}
 
 // RecheckRisks is the check right before a write. After an error, the resource must not make it.
 func (r *Run) RecheckRisks(ctx context.Context, w Write) (diags diag.Diagnostics) {

@@ -75,11 +75,11 @@ variable "password" {
 }
 resource "kafka_broker_config" "LABEL" {
   broker_id                   = 1
-  sensitive_config_wo         = { "compression.type" = var.password }
+  sensitive_config_wo         = { "ssl.client.auth" = var.password }
   sensitive_config_wo_version = 3
 }
 `, "LABEL", labelOfSecrets, 1))
-	refused := w.Run("plan").Exits(cli.Failed).Says("Invalid value (sensitive value) for configuration compression.type")
+	refused := w.Run("plan").Exits(cli.Failed).Says("Invalid value (sensitive value) for configuration ssl.client.auth")
 	w.Scan(refused).Hides(labelOfSecrets, topSecret, otherSecret)
 	w.Write("main.tf", block)
 	w.Scan(w.Run("apply", "-auto-approve").Succeeds().Says("1 destroyed")).Hides(labelOfSecrets, topSecret, otherSecret)

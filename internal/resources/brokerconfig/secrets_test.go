@@ -144,8 +144,8 @@ func TestSecretMovesToAnotherMap(t *testing.T) {
 func TestRejectedSecretIsNotShown(t *testing.T) {
 	h := newHarness(t)
 	for name, config := range map[string]values{
-		"flagged":    {"broker_id": 1, "sensitive_config": configs{"compression.type": topSecret}},
-		"write-only": {"broker_id": 1, "sensitive_config_wo": configs{"compression.type": topSecret}, "sensitive_config_wo_version": 1},
+		"flagged":    {"broker_id": 1, "sensitive_config": configs{"ssl.client.auth": topSecret}},
+		"write-only": {"broker_id": 1, "sensitive_config_wo": configs{"ssl.client.auth": topSecret}, "sensitive_config_wo_version": 1},
 	} {
 		for _, validation := range []string{"error", "warn", "off"} {
 			h.Provider["plan_validation"] = validation
@@ -154,11 +154,11 @@ func TestRejectedSecretIsNotShown(t *testing.T) {
 			if len(said.Errors()) == 0 {
 				said = append(said, h.ApplyPlan(p)...)
 			}
-			if len(said) == 0 {
+			if said = said.WithoutUnused(); len(said) == 0 {
 				t.Errorf("%s, %s: no error", name, validation)
 			}
 			for _, d := range said {
-				d.Expect(t, "Invalid value (sensitive value) for configuration compression.type")
+				d.Expect(t, "Invalid value (sensitive value) for configuration ssl.client.auth")
 				shown(t, d.String())
 			}
 		}
