@@ -6,6 +6,10 @@ import (
 	"maps"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
@@ -26,6 +30,7 @@ func TestNewDenyThatMatchesNothingStops(t *testing.T) {
 		"an asterisk in a topic":   {values{"resource_name": "pii-*"}, ineffective, `resource_name to "pii-"`},
 		"an asterisk in a prefix":  {values{"resource_name": "pii-*", "resource_pattern_type_filter": "Prefixed"}, ineffective, `"pii-*"`},
 		"the prefix *":             {values{"resource_name": "*", "resource_pattern_type_filter": "Prefixed"}, ineffective, `to "Literal"`},
+		"an asterisk inside":       {values{"resource_name": "x*y"}, ineffective, "one ACL for each"},
 		"a list of topics":         {values{"resource_name": "a,b"}, ineffective, "one ACL for each"},
 		"only dots":                {values{"resource_name": ".."}, ineffective, "No topic can have"},
 		"a misspelled topic":       {values{"resource_name": "payroll\n"}, ineffective, `Write "payroll"`},
@@ -50,6 +55,23 @@ func TestNewDenyThatMatchesNothingStops(t *testing.T) {
 			f.Plan(f.Resource(kafkaACL), config.With("acl_permission_type", "Allow")).Diagnostics.BesidesWarning(t, c.words).NoErrors(t)
 		})
 	}
+}
+
+func TestDenyForAnAddressRangeStopsBeforeKafka44(t *testing.T) {
+	cluster := kfake.MustCluster(kfake.NumBrokers(1))
+	t.Cleanup(cluster.Close)
+	var offered []kmsg.ApiVersionsResponseApiKey
+	kversion.V3_9_0().EachMaxKeyVersion(func(key, newest int16) {
+		offered = append(offered, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
+	})
+	cluster.ControlKey(int16(kmsg.ApiVersions), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		return &kmsg.ApiVersionsResponse{Version: request.GetVersion(), ApiKeys: offered}, nil, true
+	})
+
+	tf, config := acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs()}), denying(values{"acl_host": "10.0.0.0/8"})
+	tf.Plan(tf.Resource(kafkaACL), config).Diagnostics.Stop(t, ineffective).Expect(t, "Set one IP address for each ACL")
+	tf.Plan(tf.Resource(kafkaACL), config.With("acl_permission_type", "Allow")).Diagnostics.BesidesWarning(t, "Address range").NoErrors(t)
 }
 
 func TestDenyInTheStateKeepsItsWarning(t *testing.T) {

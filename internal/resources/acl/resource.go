@@ -201,7 +201,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		}
 	}
 	host := plan.Host.ValueString()
-	if !plan.Host.Equal(state.Host) && strings.Contains(host, "/") && r.Run.Kafka != nil && r.Run.Kafka.IgnoresACLRanges(ctx) {
+	if !plan.Host.Equal(state.Host) && r.ignoresRange(ctx, host) {
 		resp.Diagnostics.Append(rangeHasNoEffect(host))
 	}
 
@@ -211,12 +211,21 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 }
 
+// ignoresRange reports whether a host is an address range, and the cluster never matches one.
+func (r *Resource) ignoresRange(ctx context.Context, host string) bool {
+	return strings.Contains(host, "/") && r.Run.Kafka != nil && r.Run.Kafka.IgnoresACLRanges(ctx)
+}
+
 // checkDeny reports a new Deny that can match nothing. Kafka tells whether it is new, because the states of other
 // resources, as in a shifted list, are known only in some orders.
 func (r *Resource) checkDeny(ctx context.Context, plan, state model, isReplacement bool) diag.Diagnostics {
-	why := whyNoMatch(plan.acl())
-	mayBeUnchanged := plan.acl() == state.acl() || plan.ID.IsUnknown() && why == whyNoMatch(state.acl())
-	if why == "" || mayBeUnchanged || isReplacement { // the first plan of a replacement has judged it
+	if plan.acl() == state.acl() || isReplacement { // the first plan of a replacement has judged it
+		return nil
+	}
+
+	ignoresRange := r.ignoresRange(ctx, plan.Host.ValueString())
+	why := whyNoMatch(plan.acl(), ignoresRange)
+	if mayBeUnchanged := plan.ID.IsUnknown() && why == whyNoMatch(state.acl(), ignoresRange); why == "" || mayBeUnchanged {
 		return nil
 	}
 

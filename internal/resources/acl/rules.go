@@ -24,7 +24,7 @@ import (
 
 // whyNoMatch returns the details of the warnings which show that a Deny can match nothing, or "". It skips unknown
 // values. An asterisk shows that only in a topic, because all other names can contain one.
-func whyNoMatch(a kafkaapi.ACL) string {
+func whyNoMatch(a kafkaapi.ACL, ignoresRange bool) string {
 	if a.Permission != "Deny" {
 		return ""
 	}
@@ -35,6 +35,9 @@ func whyNoMatch(a kafkaapi.ACL) string {
 	}
 	if a.Host != "" {
 		warnings.Append(checkHost(path.Empty(), a.Host))
+	}
+	if ignoresRange {
+		warnings.Append(rangeHasNoEffect(a.Host))
 	}
 	if a.ResourceName != "" && (a.ResourceType == "Topic" || trim(a.ResourceName) != a.ResourceName) {
 		warnings.Append(checkResource(a))
@@ -149,6 +152,8 @@ func checkResource(a kafkaapi.ACL) diag.Diagnostic {
 		if prefix != "" && !strings.Contains(prefix, "*") {
 			detail += fmt.Sprintf(` To match every name that begins with %q, set resource_name to %s and resource_pattern_type_filter to "Prefixed".`,
 				prefix, diagnostics.QuoteHCL(prefix))
+		} else {
+			detail += " For several names, declare one ACL for each."
 		}
 		return diag.NewAttributeWarningDiagnostic(at, "Asterisk in a resource name is not a wildcard", detail)
 	case a.ResourceType == "Topic" && a.ResourceName != "*" && !shared.IsTopicPrefix(a.ResourceName):
