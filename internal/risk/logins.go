@@ -10,6 +10,11 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
+// ShiftedCredentials is the remedy for a list under count whose instances have changed their users.
+const ShiftedCredentials = "If a list has shifted under count, use for_each instead, with one moved block from each index to its key."
+
+const renamedCredential = "If you only renamed the resource, add a moved block. " + ShiftedCredentials
+
 // LoginThreats records the loss of a user's last credential as the removal of all its Allows, and returns the threats
 // for Outages. logins must have no changes of real ACLs, because the rules about those would count the Allows as deleted.
 func (f ACLFacts) LoginThreats(principal string, logins *ACLChanges) []Threat {
@@ -55,8 +60,6 @@ func lostLogin(use Use, plan string, got impact) Finding {
 	return Harm(Outage, use.Topic, summary, strings.Join([]string{use.Seen, plan, got.describeLoss("has this access")}, " ")+
 		" Their open connections work until the next login.\n\n"+
 		"If the user must stay, declare it again. A job that runs without its variables can cause this plan. "+
-		"If you only renamed the resource, add a moved block. "+
-		"If a list has shifted under count, use for_each instead, with one moved block from each index to its key. "+
-		"To change the user or the mechanism, add a second resource, and move the clients to it first. "+
+		renamedCredential+" To change the user or the mechanism, add a second resource, and move the clients to it first. "+
 		"If the login must end, "+stop)
 }

@@ -424,7 +424,7 @@ func UsedCredential(user, mechanism string, change CredentialChange, uses []Use)
 
 	does, remedy := "writes a new password for", "Give them the new password right after the apply."
 	if change == DeletesCredential {
-		does, remedy = "deletes", "Check that no application uses it. "+renameAdvice
+		does, remedy = "deletes", "Check that no application uses it. "+renamedCredential
 	}
 	if change == RewritesPassword {
 		does, remedy = "writes the declared password again for", "That holds only if the password was changed outside Terraform. Check that it was not."

@@ -61,9 +61,8 @@ func (r *Resource) checkUpdate(ctx context.Context, config, plan, state model, p
 	if plan.credential() != state.credential() {
 		return r.checkTakeover(ctx, plan, r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
 			"Kafka already has %s, and the state of this instance has %s. Clients that use its present password can no longer log in. "+
-				"If a list has shifted under count, use for_each instead, with one moved block from each index to its key. "+
-				"Otherwise, correct username or scram_mechanism. If an interrupted apply wrote this password, accept the risk.",
-			plan.credential(), state.credential())))
+				"%s Otherwise, correct username or scram_mechanism. If an interrupted apply wrote this password, accept the risk.",
+			plan.credential(), state.credential(), risk.ShiftedCredentials)))
 	}
 
 	isImported, diags := shared.ReadPrivate[bool](ctx, private, importedKey)
@@ -108,6 +107,7 @@ func (r *Resource) checkTakeover(ctx context.Context, plan model, takeover risk.
 
 // recheckCreate is checkTakeover for the apply of a create, whose plan may not have known the name or the credential.
 // An update has no such check: the other instances of a shifted list would go on, and leave a credential twice in the state.
+// Only the plan that OpenTofu repeats before its first write can still stop one.
 func (r *Resource) recheckCreate(ctx context.Context, config, plan model) diag.Diagnostics {
 	if r.Run.HasDeleted(ctx, plan.credential()) {
 		return nil
@@ -131,11 +131,11 @@ func replacesPassword(plan model) string {
 func (r *Resource) takeoverByCreate(config, plan model) risk.Finding {
 	return r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
 		"Kafka already has %s, and this instance creates it. Clients that use its present password can no longer log in. "+
-			"If you renamed the resource, add a moved block. If it is tainted, run terraform untaint ADDRESS. "+
+			"If you renamed the resource, add a moved block. %s If the resource is tainted, run terraform untaint ADDRESS. "+
 			"Otherwise, to keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s. "+
 			"Do not declare password_wo_version for it either. "+
 			"If an interrupted apply wrote this password, accept the risk. Do the same if you have declared the present password.",
-		plan.credential(), diagnostics.QuoteHCL(plan.id().ValueString())))
+		plan.credential(), risk.ShiftedCredentials, diagnostics.QuoteHCL(plan.id().ValueString())))
 }
 
 // firstPassword returns the finding about an update that writes a password of which the state has no sign.
