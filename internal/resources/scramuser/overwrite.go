@@ -48,10 +48,14 @@ func (r *Resource) checkCreate(ctx context.Context, config, plan model, former k
 	}
 
 	if isReplacement && plan.credential() == former {
-		return r.Run.ReportInPlan(r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
+		finding := r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
 			"Terraform replaces the resource of %s. Clients can no longer log in if their password differs from the declared one. "+
 				"To rotate the password, change password or password_wo_version instead, and remove the cause of the replacement, "+
-				"such as -replace or replace_triggered_by.", former)))
+				"such as -replace or replace_triggered_by.", former))
+		if !finding.IsNote() && r.Run.Kafka != nil && r.Run.Kafka.LogsInWith(former) {
+			finding.Risk = risk.Lockout // the apply knows the password, and would stop for this after it has deleted the credential
+		}
+		return r.Run.ReportInPlan(finding)
 	}
 	return r.checkTakeover(ctx, plan, r.takeoverByCreate(config, plan))
 }

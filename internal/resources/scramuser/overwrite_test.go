@@ -267,3 +267,18 @@ func TestPasswordOfAProtectedPrincipalHasOneError(t *testing.T) {
 		tf.Plan(r, credential("alice", nil)).Diagnostics.Stop(t, "lockout:credential/alice")
 	}
 }
+
+// With another entry, the apply would delete the credential, and then stop its create for the lockout.
+func TestReplacementOfTheOwnCredentialWithAnUnknownPasswordIsALockout(t *testing.T) {
+	const lockout, password = "lockout:credential/alice", "canary-present"
+	cluster := kfake.MustCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser(sha512, "alice", password))
+	t.Cleanup(cluster.Close)
+	listAllUsers(cluster)
+	tf := acctest.New(t, values{
+		"bootstrap_servers": cluster.ListenAddrs(), "sasl": values{"mechanism": sha512, "username": "alice", "password": password},
+	})
+
+	r, unknown := importAlice(t, tf), credential("alice", values{"password_wo": acctest.Unknown, "password_wo_version": "2"})
+	tf.Accepting(overwritesAlice).Walk().Replace(r, unknown).Diagnostics.Stop(t, lockout)
+	tf.Accepting(overwritesAlice, lockout).Walk().Replace(r, unknown).Diagnostics.NoErrors(t)
+}
