@@ -12,6 +12,7 @@ set -euo pipefail
 record_resources() {
   (mkdir notes && cd notes && record_notes)
   (mkdir imported && cd imported && record_imported)
+  (mkdir rescued && cd rescued && record_rescued)
 
   configure 1000000
   tool kafka-topics.sh --create --topic events --replica-assignment 1
@@ -78,6 +79,29 @@ END
   tool kafka-configs.sh --alter --user carol --add-config 'SCRAM-SHA-256=[iterations=4096,password=canary-other]'
   terraform apply -auto-approve
   cp terraform.tfstate "$release/imported.json"
+}
+
+# rescued.json is the state after a refresh that has found a longer retention. tainted.json is the private state in the
+# saved plan that replaces this resource after a taint.
+record_rescued() {
+  configure 1000000
+  cat > main.tf << 'END'
+resource "kafka_topic_config" "rescued" {
+  topic          = "rescued"
+  config         = { "retention.ms" = "172800000" }
+  unmanaged_keys = ["retention.ms"]
+}
+END
+  tool kafka-topics.sh --create --topic rescued --replica-assignment 1
+  terraform apply -auto-approve
+  tool kafka-configs.sh --alter --topic rescued --add-config retention.ms=2592000000
+  terraform apply -auto-approve -refresh-only
+  cp terraform.tfstate "$release/rescued.json"
+
+  terraform taint kafka_topic_config.rescued
+  sed -i.bak '/^  config /d' main.tf
+  terraform plan -out=plan
+  unzip -p plan tfplan | LC_ALL=C grep -aoE '\{[^{}]*"successor":[^{}]*\}' > "$release/tainted.json"
 }
 
 # For internal/resources/clusterbalance/testdata: settled.json after the first apply and a refresh, and

@@ -9,7 +9,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -81,6 +83,46 @@ func TestReleasedStateOfAReplacementWaitsForTheName(t *testing.T) {
 			tf.ApplyPlan(p).One(t).Expect(t, `Cannot replace topic "replaced"`, "Nothing was deleted")
 		})
 	}
+}
+
+func TestReleasedStateRemembersTheRetentionThatItWrote(t *testing.T) {
+	for _, release := range releasesWith(t, "rescued.json") {
+		t.Run(release, func(t *testing.T) {
+			tf, r := releasedRescue(t, release)
+			declared := acctest.Values{"topic": "rescued", "unmanaged_keys": []string{"retention.ms"}}
+
+			tf.Empty(r, declared.With("config", acctest.Values{"retention.ms": "2592000000"}))
+			tf.Plan(r, declared.With("config", acctest.Values{"retention.ms": "172800000"})).Diagnostics.Stop(t, "overwrite:rescued")
+		})
+	}
+}
+
+func TestReleasedStateOfATaintedResourceHasItsResetJudged(t *testing.T) {
+	for _, release := range releasesWith(t, "tainted.json") {
+		t.Run(release, func(t *testing.T) {
+			tf, r := releasedRescue(t, release)
+			tf.ApplyPlan(r.SavedDestroy(releasedFile(t, release, "tainted.json"))).Stop(t, "overwrite:rescued").Expect(t, "is tainted")
+		})
+	}
+}
+
+// releasedRescue returns the resource of rescued.json, whose topic has the longer retention and a record.
+func releasedRescue(t *testing.T, release string) (*acctest.Terraform, *acctest.Resource) {
+	t.Helper()
+	cluster, tf := fakeForNotes(t)
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+
+	if _, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, map[string]*string{"retention.ms": new("2592000000")}, "rescued"); err != nil {
+		t.Fatal(err)
+	}
+	if err := client.ProduceSync(t.Context(), &kgo.Record{Topic: "rescued"}).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+	return tf, tf.Open("kafka_topic_config", releasedFile(t, release, "rescued.json"))
 }
 
 func fakeForNotes(t *testing.T) (*kfake.Cluster, *acctest.Terraform) {
