@@ -48,16 +48,21 @@ func (r *Resource) checkCreate(ctx context.Context, config, plan model, former k
 	}
 
 	if isReplacement && plan.credential() == former {
-		finding := r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
+		return r.Run.ReportInPlan(r.lockoutIfOwn(plan, r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
 			"Terraform replaces the resource of %s. Clients can no longer log in if their password differs from the declared one. "+
 				"To rotate the password, change password or password_wo_version instead, and remove the cause of the replacement, "+
-				"such as -replace or replace_triggered_by.", former))
-		if !finding.IsNote() && r.Run.Kafka != nil && r.Run.Kafka.LogsInWith(former) {
-			finding.Risk = risk.Lockout // the apply knows the password, and would stop for this after it has deleted the credential
-		}
-		return r.Run.ReportInPlan(finding)
+				"such as -replace or replace_triggered_by.", former))))
 	}
-	return r.checkTakeover(ctx, plan, r.takeoverByCreate(config, plan))
+	return r.checkTakeover(ctx, plan, r.lockoutIfOwn(plan, r.takeoverByCreate(config, plan)))
+}
+
+// lockoutIfOwn returns the risk of a create as a lockout if Terraform logs in with the credential. Its password is unknown
+// then. The apply knows it, and would stop for the lockout after a replacement or a taint has deleted the credential.
+func (r *Resource) lockoutIfOwn(plan model, finding risk.Finding) risk.Finding {
+	if !finding.IsNote() && r.Run.Kafka != nil && r.Run.Kafka.LogsInWith(plan.credential()) {
+		finding.Risk = risk.Lockout
+	}
+	return finding
 }
 
 // checkUpdate reports an update that replaces a password which the user has not given up.

@@ -281,4 +281,7 @@ func TestReplacementOfTheOwnCredentialWithAnUnknownPasswordIsALockout(t *testing
 	r, unknown := importAlice(t, tf), credential("alice", values{"password_wo": acctest.Unknown, "password_wo_version": "2"})
 	tf.Accepting(overwritesAlice).Walk().Replace(r, unknown).Diagnostics.Stop(t, lockout)
 	tf.Accepting(overwritesAlice, lockout).Walk().Replace(r, unknown).Diagnostics.NoErrors(t)
+
+	tf.Accepting(overwritesAlice).Walk().ReplaceTainted(r, unknown).Diagnostics.Stop(t, lockout)
+	tf.Accepting(lockout).Walk().ReplaceTainted(r, unknown).Diagnostics.NoErrors(t)
 }
