@@ -15,7 +15,7 @@
 //	retention.go     the rules about configs that delete records, and tiering.go those about tiered storage
 //	cleanup.go       changes of the way in which Kafka deletes, and the topics that hold state
 //	resets.go        overwrite: a reset that shortens a retention before any record is old enough
-//	outside.go       the values that somebody else has set, whose overwrite counts like a reset, and how to keep them
+//	outside.go       the values from outside Terraform, whose overwrite counts like a reset, and how to keep them
 //	overwrite.go     overwrite: configs, secrets and quotas that the user has not given up
 //	slips.go         a declared retention that is 0 or has the wrong unit, and a purge that stays
 //	returning.go     removed configs that the restart of a broker can bring back
@@ -43,6 +43,6 @@
 //	dialect.go       how versions of Kafka differ in ACLs, and which hosts an ACL matches
 //	aclchanges.go    all changes of ACLs in a plan; access.go: which clients they take access from
 //	uses.go          rules: ACLs and credentials of running applications
-//	logins.go        a user that loses its last credential, as the removal of its Allows
+//	logins.go        a user that loses its last credential, judged like the removal of its Allows
 //	self.go          Terraform as a client, and its own credential
 package risk

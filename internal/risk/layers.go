@@ -83,7 +83,7 @@ type Edit struct {
 	// Reported are those of the resets that the resource itself reports as Overwrite.
 	Reported []string
 	// Last has the values that the resource last wrote or imported for the configs that it sets, nil if there is none.
-	// A config without an entry never has a value of somebody else.
+	// A config without an entry never has a value from outside Terraform.
 	Last map[string]*string
 	// IsTainted says that the edit is the destroy of a tainted resource, which gets no new configuration.
 	IsTainted bool

@@ -22,7 +22,7 @@ func (c Inheritance) setOn(e Edit, key string) (string, bool) {
 	return "", false
 }
 
-// replacesOutside reports whether an edit writes over a value that somebody else has set. An inherited value is nobody's,
+// replacesOutside reports whether an edit writes over a value from outside Terraform. An inherited value is nobody's,
 // and one that keeps no more than the resource's own is no rescue.
 func (c Inheritance) replacesOutside(e Edit, key string) bool {
 	last, isTracked := e.Last[key]
@@ -38,7 +38,7 @@ type keptValue struct {
 	of Configured
 	// line declares the value. It only names the config if the value must not be shown.
 	line string
-	// isReset is false if somebody else has set the value, and the plan writes another one.
+	// isReset is false if the value is from outside Terraform, and the plan writes another one.
 	isReset bool
 }
 

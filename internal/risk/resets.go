@@ -23,7 +23,7 @@ func (c Inheritance) objectOf(e Edit) Configured {
 }
 
 // resetBehind returns the object without whose resets some edits would not shorten the retention that much. A write over
-// the value of somebody else counts like a reset.
+// the value from outside Terraform counts like a reset.
 //
 // A real reset comes first, because an apply does not know all such writes, and must find the ID of its plan.
 func (c Inheritance) resetBehind(effect Effect, edits []Edit, judge func([]Edit) []Effect) Configured {

@@ -78,7 +78,7 @@ func TestResetOfADefaultHasOneRiskThatNamesItsTopics(t *testing.T) {
 	}
 }
 
-func TestWriteOverTheValueOfSomebodyElseOnBrokers(t *testing.T) {
+func TestWriteOverAnOutsideValueOnBrokers(t *testing.T) {
 	const key, week = "log.retention.ms", "604800000"
 	topics := given{topic("orders", "", records(1, day)), topic("own", fortnight, records(1, day))}
 

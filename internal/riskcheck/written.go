@@ -48,7 +48,7 @@ func (a *ApplyFacts) BeginWrite(ctx context.Context, c Configs, replaced map[str
 		return nil
 	}
 
-	c.Last = nil // a value of somebody else stops only the write that replaces it
+	c.Last = nil // a value from outside Terraform stops only the write that replaces it
 	former := Configs{Entity: c.Entity, Change: configset.Change{Set: replaced}.Only(c.Change.Keys())}
 	a.writes.change(c.Entity, func(writes []risk.Written) []risk.Written {
 		return append(ended(writes, c.Entity), risk.Written{Edit: c.edit(), Replaced: former.edit().Set})

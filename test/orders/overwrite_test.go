@@ -12,7 +12,7 @@ import (
 )
 
 // overwrite is the loss of a value that the user has not given up: a create resets a config that it does not declare,
-// or a reset or a write over the value of somebody else shortens the retention of a replica.
+// or a reset or a write over the value from outside Terraform shortens the retention of a replica.
 type overwrite struct {
 	shortening
 	// by has the entities whose resets do that. The risk of one of them is enough.
@@ -55,7 +55,7 @@ func resets(from, to values) values {
 	return reset
 }
 
-// outside returns the values of somebody else that the resource replaces in a change from some configs to others.
+// outside returns the values from outside Terraform that the resource replaces in a change from some configs to others.
 func (r *resource) outside(from, to world) values {
 	replaced := maps.Clone(from[r.entity])
 	maps.DeleteFunc(replaced, func(c *config, present string) bool {
@@ -100,7 +100,7 @@ func shortenings(from, to state) (found []shortening) {
 }
 
 // overwrites returns the shortenings that would be smaller without the resets of an entity, and without the writes with
-// which these resources replace values of somebody else there.
+// which these resources replace values from outside Terraform there.
 func overwrites(from, to state, writers ...*resource) (found []overwrite) {
 	givenUp := func(e acctest.Entity) values {
 		all := values{}

@@ -117,7 +117,7 @@ func (r *run) reasonsToStop(res *resource, present state) (found []finding) {
 type comparison struct {
 	former, present, result state
 	writesConfigs           bool
-	// updates has the resource unless it is a create, which an apply does not stop for the value of somebody else.
+	// updates has the resource unless it is a create, which an apply does not stop for the value from outside Terraform.
 	updates []*resource
 }
 

@@ -20,7 +20,7 @@
 //	throttles.go      declared lists of throttled replicas, to which reassignments add entries
 //	platforms.go      configs that a platform adds, drops or reports as its default
 //	state.go          reads the configs into state, and has the private state
-//	lastvalues.go     the values that a resource last wrote, which tell its own from those of somebody else
+//	lastvalues.go     the values that a resource last wrote, which tell its own from those from outside Terraform
 //	stored.go         warns in a refresh about stored values that keep a broker from starting
 //	resource.go       Resource: a resource that has configs and nothing else
 //	topicrules.go     the Rules of topics

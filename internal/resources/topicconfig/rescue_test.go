@@ -100,7 +100,7 @@ func TestNoteEndsIfTheTopicHasItsValueAgain(t *testing.T) {
 	}
 }
 
-func TestNewResourceOrImportBlockFindsTheValueOfSomebodyElse(t *testing.T) {
+func TestNewResourceOrImportBlockFindsAnOutsideValue(t *testing.T) {
 	c, shorter := startFake(t, retention(thirtyDays)), retention(sevenDays)
 	c.produce()
 	c.tf.Plan(c.tf.Resource(typeName), declare(orders, shorter)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
@@ -122,7 +122,7 @@ func TestImportOfAnotherResourceDoesNotTakeAValueFromItsWriter(t *testing.T) {
 	planning.Plan(r, declare(orders, retention(sevenDays))).Diagnostics.None(t)
 }
 
-func TestUnmanagedValueIsThatOfSomebodyElse(t *testing.T) {
+func TestUnmanagedValueIsAnOutsideValue(t *testing.T) {
 	c, r := configWrite{resource: typeName, outside: retention(thirtyDays), from: leaving("retention.*")}.start(t)
 	c.produce()
 	c.tf.Plan(r, declare(orders, retention(sevenDays))).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
@@ -216,7 +216,7 @@ func TestApplyStopsAnUpdateForARescueAfterItsPlan(t *testing.T) {
 	}
 }
 
-func TestApplyDoesNotStopACreateForTheValueOfSomebodyElse(t *testing.T) {
+func TestApplyDoesNotStopACreateForAnOutsideValue(t *testing.T) {
 	c := startFake(t, nil)
 	c.produce()
 	plan := c.tf.Plan(c.tf.Resource(typeName), declare(orders, retention(sevenDays)))
