@@ -213,7 +213,7 @@ func TestAccessMessagesEscapeNames(t *testing.T) {
 
 	h.Plan(h.Resource("kafka_user_scram_credential"), credential).Diagnostics.One(t).
 		Expect(t, `$${x}\u001b\n|SCRAM-SHA-256"`)
-	h.Plan(h.Resource("kafka_quota"), quota.With("config", values{"consumer_byte_rate": 1000})).Diagnostics.OneWarning(t).
+	h.Plan(h.Resource("kafka_quota"), quota.With("config", values{"consumer_byte_rate": 1000})).Diagnostics.One(t).
 		Expect(t, `${x}\x1b\n"`)
 	h.Plan(h.Resource("kafka_quota"), quota.With("config", values{"rate\x1b": int64(1<<53 + 1)})).Diagnostics.One(t).
 		Expect(t, `rate\x1b`)
