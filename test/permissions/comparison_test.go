@@ -114,7 +114,7 @@ func compareTopics(t *testing.T, reader, validator *acctest.Harness) (counts tal
 	// Some valid samples are harmful, such as a retention of 0.
 	all := strings.TrimSuffix(existing[0], "0") + "*"
 	for _, h := range []*acctest.Harness{reader, validator} {
-		h.Provider["accept_risks"] = []string{"outage:" + all, "data_loss:" + all}
+		h.Provider["accept_risks"] = []string{"outage:" + all, "data_loss:" + all, "unread_data_loss:" + all}
 	}
 
 	changes := topicChanges(rand.New(rand.NewPCG(36, 1)), described)

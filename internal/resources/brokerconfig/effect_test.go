@@ -123,9 +123,9 @@ func checkRestart(t *testing.T, h *acctest.Harness) {
 	declare := func(threads, ms string) values { return ofBroker(1, configs{fetchers: threads, retention: ms}) }
 
 	h.Apply(own, declare("2", "2592000000")).None(t)
-	p := h.Plan(own, declare("4", "2592000000"))
-	p.Diagnostics.OneWarning(t).Expect(t, "at its next start", fetchers, "1 to 2", "server.properties")
-	h.ApplyPlan(p).NoErrors(t)
+	h.Plan(own, declare("4", "2592000000")).Diagnostics.One(t).
+		Expect(t, "at its next start", fetchers, "1 to 2", "server.properties", "Risk: data_loss:broker/1")
+	h.Accepting("data_loss:broker/1").Apply(own, declare("4", "2592000000"))
 	h.Walk().Refresh(own).None(t)
 
 	if err := h.Cluster.Stop(t.Context(), 1); err != nil {
