@@ -165,8 +165,8 @@ func (c *fakeCluster) expectWrites(want int32) {
 	}
 }
 
-// changeByHand sets configs of the topic without the provider, and deletes those with an empty value.
-func (c *fakeCluster) changeByHand(change configs) {
+// setOutside sets configs of the topic without the provider, and deletes those with an empty value.
+func (c *fakeCluster) setOutside(change configs) {
 	c.t.Helper()
 	client, err := kgo.NewClient(kgo.SeedBrokers(c.addresses...))
 	if err != nil {
@@ -182,8 +182,9 @@ func (c *fakeCluster) changeByHand(change configs) {
 		}
 		alterations = append(alterations, alteration)
 	}
-	if _, err := kadm.NewClient(client).AlterTopicConfigs(c.t.Context(), alterations, orders); err != nil {
-		c.t.Fatal(err)
+	results, err := kadm.NewClient(client).AlterTopicConfigs(c.t.Context(), alterations, orders)
+	if err != nil || results[0].Err != nil {
+		c.t.Fatal(err, results)
 	}
 	c.writes.Store(0)
 }

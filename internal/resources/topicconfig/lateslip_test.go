@@ -60,7 +60,7 @@ func TestApplyPassesASlipThatIsStoredAlready(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c, r := configWrite{resource: typeName, from: from}.start(t)
 			plan := c.tf.Plan(r, declare(orders, values{"retention.ms": acctest.Unknown}))
-			c.changeByHand(retention("7"))
+			c.setOutside(retention("7"))
 			c.tf.ApplyWalk().Apply(plan, declare(orders, retention("7"))).NoErrors(t)
 		})
 	}
@@ -70,13 +70,13 @@ func TestRepairOfAPurgeRestoresAnOddRetention(t *testing.T) {
 	odd := declare(orders, retention("31536000"))
 	c, r := configWrite{resource: typeName, outside: retention("31536000"), from: odd}.start(t)
 
-	c.changeByHand(retention("1000"))
+	c.setOutside(retention("1000"))
 	c.tf.Plan(r, declare(orders, retention("604800"))).Diagnostics.Stop(t, slipOfOrders)
 	c.tf.Apply(r, odd).None(t)
 	c.expectWrites(1)
 
 	// An operator may have corrected the unit.
-	c.changeByHand(retention("31536000000"))
+	c.setOutside(retention("31536000000"))
 	c.tf.Plan(r, odd).Diagnostics.Stop(t, slipOfOrders)
 }
 

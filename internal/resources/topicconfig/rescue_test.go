@@ -15,7 +15,7 @@ import (
 const (
 	threeDays, sevenDays, thirtyDays = "259200000", "604800000", "2592000000"
 
-	setOutside = `Change of topic "orders" may undo a retention set outside Terraform`
+	undoesRescue = `Change of topic "orders" may undo a retention set outside Terraform`
 )
 
 // blocks has the two resources that write the retention of a topic.
@@ -28,7 +28,7 @@ var blocks = map[string]func(configs) values{
 func rescued(t *testing.T, resource string, written, byHand configs) (*fakeCluster, *acctest.Resource) {
 	t.Helper()
 	c, r := configWrite{resource: resource, from: blocks[resource](written)}.start(t)
-	c.changeByHand(byHand)
+	c.setOutside(byHand)
 	c.produce()
 	return c, r
 }
@@ -50,12 +50,12 @@ func TestRepairOfARescueNeedsItsEntry(t *testing.T) {
 				for range 2 {
 					stop := c.tf.Plan(r, block(tt.declared)).Diagnostics.Stop(t, overwriteOfOrders)
 					for key, value := range tt.byHand {
-						stop.Expect(t, setOutside, `"`+key+`" = "`+value+`"`, "declare the present value")
+						stop.Expect(t, undoesRescue, `"`+key+`" = "`+value+`"`, "declare the present value")
 					}
 				}
 
 				plan := c.tf.Accepting(overwriteOfOrders).Plan(r, block(tt.declared))
-				plan.Diagnostics.Warning(t, setOutside).Expect(t, "Accepted by accept_risks: "+overwriteOfOrders)
+				plan.Diagnostics.Warning(t, undoesRescue).Expect(t, "Accepted by accept_risks: "+overwriteOfOrders)
 				c.tf.ApplyPlan(plan).NoErrors(t)
 				c.expectWrites(1)
 				expectNoNote(t, r)
@@ -92,7 +92,7 @@ func TestDeclaredRescueStaysProtectedUntilItIsWritten(t *testing.T) {
 func TestNoteEndsIfTheTopicHasItsValueAgain(t *testing.T) {
 	c, r := rescued(t, typeName, retention(sevenDays), retention(thirtyDays))
 	c.tf.Walk().Refresh(r).None(t)
-	c.changeByHand(retention(sevenDays))
+	c.setOutside(retention(sevenDays))
 
 	c.tf.Empty(r, declare(orders, retention(sevenDays)))
 	if r.Private() != "" {
@@ -103,12 +103,12 @@ func TestNoteEndsIfTheTopicHasItsValueAgain(t *testing.T) {
 func TestNewResourceOrImportBlockFindsAnOutsideValue(t *testing.T) {
 	c, shorter := startFake(t, retention(thirtyDays)), retention(sevenDays)
 	c.produce()
-	c.tf.Plan(c.tf.Resource(typeName), declare(orders, shorter)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
+	c.tf.Plan(c.tf.Resource(typeName), declare(orders, shorter)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, undoesRescue)
 
 	for resource, block := range blocks {
 		r, importing := c.tf.Resource(resource), c.tf.Walk()
 		importing.Import(r, orders).None(t)
-		importing.Plan(r, block(shorter)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
+		importing.Plan(r, block(shorter)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, undoesRescue)
 
 		// For a later plan, the import is an earlier run.
 		c.tf.Plan(r, block(shorter)).Diagnostics.None(t)
@@ -125,7 +125,7 @@ func TestImportOfAnotherResourceDoesNotTakeAValueFromItsWriter(t *testing.T) {
 func TestUnmanagedValueIsAnOutsideValue(t *testing.T) {
 	c, r := configWrite{resource: typeName, outside: retention(thirtyDays), from: leaving("retention.*")}.start(t)
 	c.produce()
-	c.tf.Plan(r, declare(orders, retention(sevenDays))).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, setOutside)
+	c.tf.Plan(r, declare(orders, retention(sevenDays))).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, undoesRescue)
 	expectNoNote(t, r)
 }
 
@@ -149,7 +149,7 @@ func TestWriteOverAValueThatIsNoRescuePasses(t *testing.T) {
 
 	t.Run("a topic without records", func(t *testing.T) {
 		c, r := configWrite{resource: typeName, from: declare(orders, retention(sevenDays))}.start(t)
-		c.changeByHand(retention(thirtyDays))
+		c.setOutside(retention(thirtyDays))
 		c.tf.Apply(r, declare(orders, retention(sevenDays))).None(t)
 	})
 }
@@ -172,7 +172,7 @@ func TestWriteOnlyRetentionIsAlwaysTheResourcesOwn(t *testing.T) {
 func TestStopShowsNoSensitiveRetention(t *testing.T) {
 	block := values{"topic": orders, "sensitive_config": retention(sevenDays)}
 	c, r := configWrite{resource: typeName, from: block}.start(t)
-	c.changeByHand(retention(thirtyDays))
+	c.setOutside(retention(thirtyDays))
 	c.produce()
 
 	if stop := c.tf.Plan(r, block).Diagnostics.Stop(t, overwriteOfOrders); stop.Contains(thirtyDays) || stop.Contains("30 days") {
@@ -191,7 +191,7 @@ func TestReplacementCountsAsItsUpdate(t *testing.T) {
 			own.Diagnostics.None(t)
 			c.tf.ApplyPlan(own).None(t)
 
-			c.changeByHand(retention(thirtyDays))
+			c.setOutside(retention(thirtyDays))
 			planning := c.tf.Walk()
 			planning.Refresh(r).None(t)
 			planning.Replace(r, block(sevenDays)).Diagnostics.Stop(t, overwriteOfOrders)
@@ -205,9 +205,9 @@ func TestApplyStopsAnUpdateForARescueAfterItsPlan(t *testing.T) {
 			c, r := rescued(t, resource, retention(sevenDays), nil)
 			plan := c.tf.Plan(r, block(retention(threeDays)))
 			plan.Diagnostics.None(t)
-			c.changeByHand(retention(thirtyDays))
+			c.setOutside(retention(thirtyDays))
 
-			c.tf.ApplyPlan(plan).Stop(t, overwriteOfOrders).Expect(t, setOutside, "Nothing was written")
+			c.tf.ApplyPlan(plan).Stop(t, overwriteOfOrders).Expect(t, undoesRescue, "Nothing was written")
 			c.expectWrites(0)
 
 			// The retry has the present value in its state, and needs no refresh to stop.
@@ -220,7 +220,7 @@ func TestApplyDoesNotStopACreateForAnOutsideValue(t *testing.T) {
 	c := startFake(t, nil)
 	c.produce()
 	plan := c.tf.Plan(c.tf.Resource(typeName), declare(orders, retention(sevenDays)))
-	c.changeByHand(retention(thirtyDays))
+	c.setOutside(retention(thirtyDays))
 
 	c.tf.ApplyPlan(plan).NoErrors(t)
 	c.expectWrites(1)
@@ -230,7 +230,7 @@ func TestErrorAboutLostRecordsSaysWhereThePresentValueComesFrom(t *testing.T) {
 	const hour, lost, remedy = "3600000", "data_loss:orders", "To keep the records, declare the present value"
 
 	c, r := configWrite{resource: typeName, from: declare(orders, retention(hour))}.start(t)
-	c.changeByHand(retention(thirtyDays))
+	c.setOutside(retention(thirtyDays))
 	c.produce()
 	c.tf.Plan(r, declare(orders, retention(hour))).Diagnostics.Stop(t, lost).Expect(t, "outside Terraform", `"retention.ms" = "2592000000"`, remedy)
 

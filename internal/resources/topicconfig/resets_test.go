@@ -13,13 +13,6 @@ const (
 	shortened         = `Reset of the configs of topic "orders" shortens a retention`
 )
 
-// setOutside sets configs of the topic like another tool.
-func (c *fakeCluster) setOutside(config configs) {
-	c.t.Helper()
-	c.tf.Apply(c.tf.Resource(typeName), leaving("*").With("config", config))
-	c.writes.Store(0)
-}
-
 // The record is too young for the inherited 7 days.
 func TestResetThatShortensARetentionNeedsItsEntry(t *testing.T) {
 	forever, compact, none := retention("-1"), configs{"cleanup.policy": "compact"}, declare(orders, configs{})
