@@ -162,7 +162,7 @@ func (f *Facts) withDeniedName(ctx context.Context, acls []risk.ACL) []risk.ACL 
 
 	var names []string
 	for _, acl := range acls {
-		if name := nameOf(acl); kafkaapi.FitsTopicName(name) && strings.Trim(name, ".") != "" {
+		if name := nameOf(acl); kafkaapi.IsTopicName(name) {
 			names = append(names, name)
 		}
 	}

@@ -274,7 +274,7 @@ func (f *Facts) topicsOf(ctx context.Context, acls []risk.ACL) (topics []string,
 		switch {
 		case acl.IsPattern() && acl.ResourceName == "*":
 			topics = append(topics, kafkaapi.UnprotectedTopic)
-		case kafkaapi.FitsTopicName(acl.ResourceName) && strings.Trim(acl.ResourceName, ".") != "":
+		case kafkaapi.IsTopicName(acl.ResourceName):
 			topics = append(topics, acl.ResourceName)
 		}
 		if !acl.IsPattern() {

@@ -160,7 +160,7 @@ func checkResource(a kafkaapi.ACL) diag.Diagnostic {
 		return diag.NewAttributeWarningDiagnostic(at, "ACL matches no topic", fmt.Sprintf(
 			"A topic name has at most 249 letters, digits, '.', '_' and '-', so %q never matches. "+
 				"Correct the name. For several topics, declare one ACL for each.", a.ResourceName))
-	case a.ResourceType == "Topic" && a.Pattern != "Prefixed" && (a.ResourceName == "." || a.ResourceName == ".."):
+	case a.ResourceType == "Topic" && a.Pattern != "Prefixed" && a.ResourceName != "*" && !kafkaapi.IsTopicName(a.ResourceName):
 		return diag.NewAttributeWarningDiagnostic(at, "ACL matches no topic", fmt.Sprintf("No topic can have the name %q. Correct it.", a.ResourceName))
 	}
 	return nil

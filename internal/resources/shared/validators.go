@@ -23,10 +23,9 @@ import (
 // IsTopicPrefix reports whether the name of a topic can begin with a text.
 func IsTopicPrefix(text string) bool { return kafkaapi.FitsTopicName(text) }
 
-// checkTopicName returns an error unless Kafka accepts the name of a topic
-// (org.apache.kafka.common.internals.Topic).
+// checkTopicName returns an error unless Kafka accepts the name of a topic.
 func checkTopicName(name string) error {
-	if !kafkaapi.FitsTopicName(name) || name == "." || name == ".." {
+	if !kafkaapi.IsTopicName(name) {
 		return fmt.Errorf("%q is not a valid topic name. Use 1 to 249 letters, digits, '.', '_' or '-'; \".\" and \"..\" are not allowed", name)
 	}
 	return nil
