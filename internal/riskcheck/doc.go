@@ -15,7 +15,7 @@
 //
 // Each kind of change has a file with the functions of its checks: topicconfigs.go, brokerconfigs.go, newconfigs.go,
 // leaderless.go, deletion.go, replacement.go, replicas.go, moves.go, tieredmoves.go, partitions.go, quotas.go,
-// credential.go and acl.go. The others read facts:
+// credential.go, logins.go and acl.go. The others read facts:
 //
 //	layers.go         described configs as the levels of risk.Inheritance
 //	inheritance.go    the values that one topic inherits from each of its brokers
