@@ -50,10 +50,17 @@ func (r *Resource) checkCreate(ctx context.Context, config, plan model, former k
 	if isReplacement && plan.credential() == former {
 		return r.Run.ReportInPlan(r.lockoutIfOwn(plan, r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
 			"Terraform replaces the resource of %s. Clients can no longer log in if their password differs from the declared one. "+
-				"To rotate the password, change password or password_wo_version instead, and remove the cause of the replacement, "+
-				"such as -replace or replace_triggered_by.", former))))
+				"Remove the cause of the replacement, such as -replace or replace_triggered_by. %s", former, howToRotate(config)))))
 	}
 	return r.checkTakeover(ctx, plan, r.lockoutIfOwn(plan, r.takeoverByCreate(config, plan)))
+}
+
+// howToRotate returns the remedy for the attribute that has the password.
+func howToRotate(config model) string {
+	if config.PasswordWO.IsNull() {
+		return "To rotate the password, change the attribute password, and keep it out of ignore_changes."
+	}
+	return "To rotate the password, set password_wo_version to a value that changes with each password, because a new password_wo alone writes nothing."
 }
 
 // lockoutIfOwn returns the risk of a create as a lockout if Terraform logs in with the credential. Its password is unknown
@@ -83,7 +90,8 @@ func (r *Resource) checkUpdate(ctx context.Context, config, plan, state model, p
 	switch {
 	case hasNoSign && isImported && (r.Run.Kafka == nil || r.Run.ChecksRisks()):
 		finding := r.firstPassword(config, plan)
-		finding.Detail += " To keep the present password, declare neither password, password_wo nor password_wo_version for this instance. " +
+		finding.Detail += " To keep the present password, let no resource store a new one, " +
+			"and declare neither password, password_wo nor password_wo_version for this instance. " +
 			"If an interrupted apply wrote this password, accept the risk."
 		diags.Append(r.Run.Report(finding)...)
 	case onlyIterations && (!config.PasswordWO.IsNull() || isRewritten):
@@ -140,12 +148,14 @@ func replacesPassword(plan model) string {
 func (r *Resource) takeoverByCreate(config, plan model) risk.Finding {
 	return r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
 		"Kafka already has %s, and this instance creates it. Clients that use its present password can no longer log in. "+
-			"If you renamed the resource, add a moved block. %s If the resource is tainted, run terraform untaint ADDRESS. "+
-			"Otherwise, to keep the password, declare neither password nor password_wo for this instance, and import the credential before you apply: its id is %s. "+
-			"Do not declare password_wo_version for it either. "+
+			"If you renamed the resource, add a moved block. %s Otherwise, to keep the password, %s "+
+			"Then run terraform untaint ADDRESS if it is tainted, or else import it. Its id is %s. "+
 			"If an interrupted apply wrote this password, accept the risk. Do the same if you have declared the present password.",
-		plan.credential(), risk.ShiftedCredentials, diagnostics.QuoteHCL(plan.id().ValueString())))
+		plan.credential(), risk.ShiftedCredentials, declareNoPassword, diagnostics.QuoteHCL(plan.id().ValueString())))
 }
+
+// declareNoPassword completes "To keep the password,". A secret store would otherwise get one that Kafka lacks.
+const declareNoPassword = "let no resource store a new one, and declare no password, password_wo or password_wo_version for this instance."
 
 // firstPassword returns the finding about an update that writes a password of which the state has no sign.
 func (r *Resource) firstPassword(config, plan model) risk.Finding {
@@ -168,7 +178,8 @@ func (r *Resource) otherIterations(config, plan, state model) risk.Finding {
 	return r.overwrite(config, plan, fmt.Sprintf("Other iterations also write the password of %q", plan.id().ValueString()), fmt.Sprintf(
 		"Only scram_iterations changes, but the apply also writes the declared password to %s. %s "+
 			"Clients can no longer log in if their password differs from the declared one. "+
-			"To keep the present password, set scram_iterations = %d for only this instance. To rotate it, also change %s.",
+			"To keep the present password, let no resource store a new one, and set scram_iterations = %d for only this instance. "+
+			"To rotate it, also change %s.",
 		plan.credential(), reason, state.Iterations.ValueInt64(), attribute))
 }
 

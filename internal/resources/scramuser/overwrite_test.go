@@ -5,6 +5,7 @@ package scramuser_test
 import (
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -40,8 +41,10 @@ func TestCreateStopsBeforeItReplacesAPassword(t *testing.T) {
 	tf, _ := withAlice(t)
 	r, config := tf.Resource(scramUser), credential("alice", values{"scram_iterations": 5000})
 
-	tf.Plan(r, config).Diagnostics.Stop(t, overwritesAlice).Expect(t, "can no longer log in", "declare neither password nor password_wo",
-		"password_wo_version", "alice|"+sha512, "If an interrupted apply wrote this password, accept the risk.")
+	tf.Plan(r, config).Diagnostics.Stop(t, overwritesAlice).Expect(t, "can no longer log in",
+		"add a moved block", "Also move what generates the password. Otherwise, to keep the password, let no resource store a new one, "+
+			"and declare no password, password_wo or password_wo_version for this instance. Then run terraform untaint ADDRESS if it is tainted",
+		"alice|"+sha512, "If an interrupted apply wrote this password, accept the risk.")
 	tf.Plan(r, config.With("scram_mechanism", sha256)).Diagnostics.None(t)
 
 	tf.Accepting(overwritesAlice).Apply(r, config).Expect(t, "Accepted by accept_risks: "+overwritesAlice)
@@ -72,7 +75,7 @@ func TestUpdateStopsBeforeItTakesOverACredential(t *testing.T) {
 			tf.Apply(r, former).None(t)
 
 			tf.Plan(r, credential("carol", nil)).Diagnostics.None(t)
-			tf.Plan(r, rotated).Diagnostics.Stop(t, overwritesAlice).Expect(t, "use for_each", "one moved block from each index to its key")
+			tf.Plan(r, rotated).Diagnostics.Stop(t, overwritesAlice).Expect(t, "use for_each with moved blocks", "move what generates the password")
 			tf.Accepting(overwritesAlice).Apply(r, rotated).Expect(t, "Accepted by accept_risks: "+overwritesAlice)
 			tf.Empty(r, rotated)
 		})
@@ -98,7 +101,7 @@ func TestPlanStopsEachReplacement(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			tf, r := withAlice(t)
-			tf.Walk().Replace(r, planned).Diagnostics.Stop(t, overwritesAlice).Expect(t, "change password or password_wo_version instead")
+			tf.Walk().Replace(r, planned).Diagnostics.Stop(t, overwritesAlice).Expect(t, "Remove the cause of the replacement")
 
 			accepting, applied := tf.Accepting(overwritesAlice), planned.With("username", "alice").With("scram_mechanism", sha512)
 			for _, start := range []func() *acctest.Walk{accepting.ApplyWalk, accepting.Walk} { // Terraform and OpenTofu
@@ -116,6 +119,17 @@ func TestPlanStopsEachReplacement(t *testing.T) {
 		p := tf.Walk().Replace(r, credential("bob", nil))
 		append(p.Diagnostics, tf.ApplyPlan(p)...).None(t)
 	})
+}
+
+func TestReplacementNamesOnlyTheAttributeThatRotatesThePassword(t *testing.T) {
+	tf, r := withAlice(t)
+	tf.Walk().Replace(r, rotated.With("password_wo", acctest.Unknown)).Diagnostics.Stop(t, overwritesAlice).
+		Expect(t, "set password_wo_version to a value that changes with each password", "a new password_wo alone writes nothing")
+
+	said := tf.Walk().Replace(r, ofAlice(values{"password": acctest.Unknown})).Diagnostics.Stop(t, overwritesAlice)
+	if said.Expect(t, "change the attribute password", "keep it out of ignore_changes"); said.Contains("password_wo") {
+		t.Errorf("The resource has no password_wo, but the plan says: %s", said)
+	}
 }
 
 func TestApplyStopsACreateThatFindsACredential(t *testing.T) {
@@ -162,6 +176,25 @@ func TestCreateFailsIfTheApplyCannotListCredentials(t *testing.T) {
 	tf.ApplyPlan(p).One(t).Expect(t, "Cannot write", "Nothing was written")
 }
 
+func TestCreatePassesIfTheApplyMayNotListCredentials(t *testing.T) {
+	cluster, tf := protectingAlice(t)
+	listAllUsers(cluster)
+	r, config := tf.Resource(scramUser), credential("bob", nil)
+	p := tf.Plan(r, config)
+
+	var isDenied atomic.Bool
+	isDenied.Store(true)
+	cluster.ControlKey(int16(kmsg.DescribeUserSCRAMCredentials), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		denial := &kmsg.DescribeUserSCRAMCredentialsResponse{Version: request.GetVersion(), ErrorCode: kerr.ClusterAuthorizationFailed.Code}
+		return denial, nil, isDenied.Load()
+	})
+	tf.ApplyPlan(p).None(t)
+
+	isDenied.Store(false)
+	tf.Empty(r, config)
+}
+
 // inEveryOrder refreshes and plans two resources in each order that Terraform can have, also without a refresh. It
 // fails the test unless exactly these risks stop the plan.
 func inEveryOrder(t *testing.T, tf *acctest.Terraform, both [2]*acctest.Resource, wanted [2]values, want ...string) {
@@ -203,7 +236,8 @@ func TestStatesOfOtherResourcesDoNotCount(t *testing.T) {
 func TestOtherIterationsAloneStopBesideAWriteOnlyPassword(t *testing.T) {
 	tf, r := withAlice(t)
 	stronger := credential("alice", values{"scram_iterations": 8192})
-	tf.Plan(r, stronger).Diagnostics.Stop(t, overwritesAlice).Expect(t, "set scram_iterations = 4096", "also change password_wo_version")
+	tf.Plan(r, stronger).Diagnostics.Stop(t, overwritesAlice).Expect(t,
+		"let no resource store a new one", "set scram_iterations = 4096", "also change password_wo_version")
 
 	for _, passes := range []values{
 		stronger.With("password_wo_version", "2"),
@@ -244,7 +278,7 @@ func TestFirstPasswordOfAnImportedCredentialStops(t *testing.T) {
 		{"password_wo": "canary-next", "scram_iterations": 5000},
 	} {
 		tf.Plan(importAlice(t, tf), ofAlice(config)).Diagnostics.Stop(t, overwritesAlice).
-			Expect(t, "declare neither password, password_wo nor password_wo_version", "interrupted apply")
+			Expect(t, "let no resource store a new one", "declare neither password, password_wo nor password_wo_version", "interrupted apply")
 	}
 
 	t.Log("An import without a password passes, and so does an update that writes none.")
