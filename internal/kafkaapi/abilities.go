@@ -115,17 +115,18 @@ func (c *Client) DropsRetentionHours() (may, certainly bool) {
 		return true, false
 	}
 
-	may = c.isApacheKafka() && c.transport.Offers(opDescribeConfigs.key, describeOf26) && !c.transport.Offers(apiFetch, fetchOf39)
+	may = c.IsApacheKafka() && c.transport.Offers(opDescribeConfigs.key, describeOf26) && !c.transport.Offers(apiFetch, fetchOf39)
 	return may, may && !c.transport.Offers(apiFetch, fetchOf37)
 }
 
 // OverestimatesTieredLogs reports whether the brokers have the defect KAFKA-20732 of Kafka 3.9 and later. Call it after a
 // request has succeeded.
 func (c *Client) OverestimatesTieredLogs() bool {
-	return c.isApacheKafka() && c.transport.Offers(apiFetch, fetchOf39)
+	return c.IsApacheKafka() && c.transport.Offers(apiFetch, fetchOf39)
 }
 
-func (c *Client) isApacheKafka() bool {
+// IsApacheKafka reports whether the cluster has the requests of Apache Kafka. Call it after a request has succeeded.
+func (c *Client) IsApacheKafka() bool {
 	return c.Abilities().HasZooKeeper || c.Abilities().AssignsToFenced
 }
 

@@ -44,7 +44,7 @@ func (c *Client) CheckACLNames(ctx context.Context, acl ACL) error {
 			return err
 		}
 
-		if c.isApacheKafka() && !c.transport.Offers(since.request.key, since.version) {
+		if c.IsApacheKafka() && !c.transport.Offers(since.request.key, since.version) {
 			return LaterACLError{name, since.release}
 		}
 	}
