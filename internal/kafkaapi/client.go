@@ -33,7 +33,7 @@ type Client struct {
 	acls   *listing[ACL, bool]
 	quotas *listing[QuotaEntity, Quotas]
 	// scram has the iterations of each credential. Kafka returns nothing else about them.
-	scram *listing[ScramCredential, int32]
+	scram *listing[ScramCredential, scramResult]
 
 	aclWrites     *batching.Batcher[aclWrite, error]
 	quotaChanges  *batching.Batcher[quotaChange, error]

@@ -20,7 +20,7 @@
 //	groups           groups.go, sharegroups.go, streamsgroups.go; members.go: what the members of groups read
 //	transactions     transactions.go: the transactional IDs in use
 //	access           acls.go, aclprincipals.go, scram.go, quotas.go; confirm.go checks their writes, and users.go orders them
-//	older brokers    aclversions.go: the ACLs that they cannot store
+//	older brokers    aclversions.go: the ACLs that they cannot store; scramnames.go: the users that they list encoded
 //	the cluster      brokers.go, cordons.go; abilities.go: which changes it validates and accepts
 //	controllers      controllers.go: which nodes they are, and errors about them
 //	an old broker    unregister.go; views.go: whether all brokers agree, and whether they hide topics

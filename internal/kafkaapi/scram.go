@@ -47,14 +47,26 @@ func (s ScramCredential) number() sarama.ScramMechanismType {
 // ScramIterations returns the number of iterations of a credential, 0 if it does not exist. All
 // callers of a refresh share one DescribeUserScramCredentials.
 func (c *Client) ScramIterations(ctx context.Context, credential ScramCredential) (int32, error) {
-	iterations, _, err := c.scram.get(ctx, credential)
-	return iterations, err
+	result, _, err := c.scram.get(ctx, credential)
+	return result.iterations, cmp.Or(err, result.err)
 }
 
 // AllScramCredentials returns the number of iterations of all credentials that one broker lists. It
-// shares the request of ScramIterations.
+// shares the request of ScramIterations. It fails if the broker cannot describe one of the users.
 func (c *Client) AllScramCredentials(ctx context.Context) (map[ScramCredential]int32, error) {
-	return c.scram.one.Get(ctx, listingMaxAge)
+	listed, err := c.scram.one.Get(ctx, listingMaxAge)
+	if err != nil {
+		return nil, err
+	}
+
+	all := make(map[ScramCredential]int32, len(listed))
+	for credential, result := range listed {
+		if result.err != nil {
+			return nil, result.err
+		}
+		all[credential] = result.iterations
+	}
+	return all, nil
 }
 
 // SetScramCredential creates a credential, or replaces its password and iterations. It returns when
@@ -126,7 +138,13 @@ func (c *Client) sendScram(ctx context.Context, writes []scramWrite) []error {
 
 func (c *Client) readWrittenScram(ctx context.Context, broker transport.Target, writes []scramWrite) (func(scramWrite) bool, error) {
 	listed, err := c.describeScram(ctx, broker, convert(writes, func(w scramWrite) string { return w.User }))
-	return func(w scramWrite) bool { return listed[w.ScramCredential] == w.iterations }, err
+	for _, result := range listed {
+		// A cluster that ignores a write may have no result for its user. That must not pass as a failed read.
+		if !errors.Is(result.err, errMissing) {
+			err = cmp.Or(err, result.err)
+		}
+	}
+	return func(w scramWrite) bool { return listed[w.ScramCredential].iterations == w.iterations }, err
 }
 
 func alterScramRequest(todo []scramWrite) transport.Request[*sarama.AlterUserScramCredentialsResponse] {
@@ -154,8 +172,15 @@ func alterScramError(w scramWrite, _ int, response *sarama.AlterUserScramCredent
 	return outcome(opAlterScram, w.ScramCredential, ok, r.ErrorCode, r.ErrorMessage)
 }
 
-// describeScram returns the iterations of the users' credentials, or of all if no users are given.
-func (c *Client) describeScram(ctx context.Context, to transport.Target, users []string) (map[ScramCredential]int32, error) {
+// scramResult has the iterations of a credential, or the reason why it is not known whether the credential exists.
+type scramResult struct {
+	iterations int32
+	err        error
+}
+
+// describeScram returns the credentials of distinct users, or of all if no users are given. Only listScram
+// has the real names of all.
+func (c *Client) describeScram(ctx context.Context, to transport.Target, users []string) (map[ScramCredential]scramResult, error) {
 	// Sarama sends an empty list, not null, to which brokers do not respond if the principal lacks DESCRIBE (Kafka 4.4).
 	r := &sarama.DescribeUserScramCredentialsRequest{}
 	for _, user := range users {
@@ -170,15 +195,35 @@ func (c *Client) describeScram(ctx context.Context, to transport.Target, users [
 	if err != nil {
 		return nil, err
 	}
-	listed := map[ScramCredential]int32{}
+	return scramResults(response, users), nil
+}
+
+// scramResults converts a response to a request for these users. The error of a user is that of all its mechanisms.
+func scramResults(response *sarama.DescribeUserScramCredentialsResponse, users []string) map[ScramCredential]scramResult {
+	listed, errs := map[ScramCredential]scramResult{}, map[string]error{}
+	for _, user := range users {
+		errs[user] = errMissing
+	}
+
 	for _, user := range response.Results {
+		delete(errs, user.User)
+		if code := int16(user.ErrorCode); code != 0 && code != kerr.ResourceNotFound.Code {
+			errs[user.User] = outcome(opDescribeScram, Entity{}, true, code, user.ErrorMessage)
+		}
 		for _, info := range user.CredentialInfos {
 			if i := int(info.Mechanism); i >= 0 && i < len(scramMechanisms) {
-				listed[ScramCredential{User: user.User, Mechanism: scramMechanisms[i]}] = info.Iterations
+				listed[ScramCredential{User: user.User, Mechanism: scramMechanisms[i]}] = scramResult{iterations: info.Iterations}
 			}
 		}
 	}
-	return listed, nil
+
+	for user, err := range errs {
+		err = fmt.Errorf("%s of user %q: %w", opDescribeScram, user, err)
+		for _, mechanism := range scramMechanisms[1:] {
+			listed[ScramCredential{User: user, Mechanism: mechanism}] = scramResult{err: err}
+		}
+	}
+	return listed
 }
 
 func describeScramMessage(
@@ -203,11 +248,8 @@ func alterScramMessage(
 	return newMessage(opAlterScram, send, throttle)
 }
 
-func (c *Client) newScramListing() *listing[ScramCredential, int32] {
-	list := func(ctx context.Context, to transport.Target) (map[ScramCredential]int32, error) {
-		return c.describeScram(ctx, to, nil)
-	}
-	return newListing(c, "listing the SCRAM credentials of the Kafka cluster", list)
+func (c *Client) newScramListing() *listing[ScramCredential, scramResult] {
+	return newListing(c, "listing the SCRAM credentials of the Kafka cluster", c.listScram)
 }
 
 func (c *Client) newScramBatcher() *batching.Batcher[scramWrite, error] {
