@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 
 // Keys of requests that only show which kind of cluster this is.
@@ -123,6 +125,12 @@ func (c *Client) DropsRetentionHours() (may, certainly bool) {
 // request has succeeded.
 func (c *Client) OverestimatesTieredLogs() bool {
 	return c.IsApacheKafka() && c.transport.Offers(apiFetch, fetchOf39)
+}
+
+// mayIgnoreNamedConfigs reports whether the broker of a call may have the defect KAFKA-12235 of Kafka 2.7.0: it describes
+// no config if a request names two or more. Kafka 2.7 added the requests for SCRAM, and 2.8 DescribeCluster.
+func mayIgnoreNamedConfigs(call transport.Call) bool {
+	return call.Offers(opDescribeScram.key) && !call.Offers(apiDescribeCluster)
 }
 
 // IsApacheKafka reports whether the cluster has the requests of Apache Kafka. Call it after a request has succeeded.

@@ -289,6 +289,11 @@ func FindConfig(configs []Config, name string) (Config, bool) {
 func describeConfigsMessage(r *sarama.DescribeConfigsRequest) transport.Message[*sarama.DescribeConfigsResponse] {
 	send := func(call transport.Call) (*sarama.DescribeConfigsResponse, error) {
 		r.Version = call.Version
+		if mayIgnoreNamedConfigs(call) {
+			for _, resource := range r.Resources {
+				resource.ConfigNames = nil
+			}
+		}
 		return call.Broker.DescribeConfigs(r)
 	}
 	throttle := func(r *sarama.DescribeConfigsResponse) time.Duration { return r.ThrottleTime }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -402,5 +403,38 @@ func TestIsDefaultOfTheOldestBrokers(t *testing.T) {
 				t.Errorf("%s, default %t: %+v", e, isDefault, got)
 			}
 		}
+	}
+}
+
+// Kafka 2.7.0 describes no config if a request names two (KAFKA-12235). The first request of a client is affected too.
+func TestOnlyKafka27IsAskedForAllKeys(t *testing.T) {
+	t.Parallel()
+	keys := []string{"retention.ms", "segment.bytes"}
+	for name, tt := range map[string]struct {
+		version *kversion.Versions
+		want    []string
+	}{
+		"2.6": {kversion.V2_6_0(), keys},
+		"2.7": {kversion.V2_7_0(), nil},
+		"2.8": {kversion.V2_8_0(), keys},
+		"4.1": {kversion.V4_1_0(), keys},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c, fake := fakeClient(t, kfake.NumBrokers(1), kfake.MaxVersions(tt.version), kfake.SeedTopics(1, "orders"))
+			asked := make(chan []string, 1)
+			fake.ControlKey(int16(kmsg.DescribeConfigs), func(request kmsg.Request) (kmsg.Response, error, bool) {
+				fake.DropControl()
+				asked <- request.(*kmsg.DescribeConfigsRequest).Resources[0].ConfigNames
+				return nil, nil, false
+			})
+
+			if err := c.DescribeConfigs(t.Context(), []Entity{Topic("orders")}, DescribeConfigsOptions{Keys: keys})[0].Err; err != nil {
+				t.Fatal(err)
+			}
+			if got := <-asked; !reflect.DeepEqual(got, tt.want) { // only a null list stands for all keys
+				t.Errorf("The request names %#v, want %#v", got, tt.want)
+			}
+		})
 	}
 }

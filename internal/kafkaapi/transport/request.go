@@ -38,6 +38,12 @@ type Call struct {
 	conn    *conn
 }
 
+// Offers reports whether the broker of the call supports a request.
+func (c Call) Offers(key int16) bool {
+	_, ok := c.conn.versions[key]
+	return ok
+}
+
 // Milliseconds converts a time in a message.
 func Milliseconds(n int32) time.Duration { return time.Duration(n) * time.Millisecond }
 
