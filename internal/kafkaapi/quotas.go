@@ -118,10 +118,12 @@ func (e QuotaEntity) components() (all []sarama.QuotaEntityComponent) {
 }
 
 // add sets a part of the entity from a response. It returns false for a part that QuotaEntity cannot
-// express: a type of a newer Kafka, or a name that looks like the default.
+// express: a type of a newer Kafka, a name that looks like the default, or an empty name. Old migrations
+// from ZooKeeper stored a default under an empty name (KAFKA-16411).
 func (e *QuotaEntity) add(part sarama.QuotaEntityComponent) bool {
 	entityType := string(part.EntityType)
-	if !slices.Contains(QuotaEntityTypes(), entityType) || part.Name == QuotaDefault {
+	hasEmptyName := part.Name == "" && part.MatchType != sarama.QuotaMatchDefault
+	if !slices.Contains(QuotaEntityTypes(), entityType) || part.Name == QuotaDefault || hasEmptyName {
 		return false
 	}
 	*e.Part(entityType) = QuotaDefault
