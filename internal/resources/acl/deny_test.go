@@ -22,6 +22,10 @@ func denying(changed values) values {
 	return config
 }
 
+func onCluster(operation string) values {
+	return values{"resource_type": "Cluster", "resource_name": "kafka-cluster", "acl_operation": operation}
+}
+
 func TestNewDenyThatMatchesNothingStops(t *testing.T) {
 	for name, c := range map[string]struct {
 		changed   values
@@ -39,6 +43,8 @@ func TestNewDenyThatMatchesNothingStops(t *testing.T) {
 		"a principal with a blank": {values{"acl_principal": "User: audit"}, "exposure:deny/User:_audit", `Write "User:audit"`},
 		"a host name":              {values{"acl_host": "app.example.com"}, ineffective, "does not resolve names"},
 		"a misspelled address":     {values{"acl_host": "::1"}, ineffective, `Write "0:0:0:0:0:0:0:1"`},
+		"a name from keytool":      {values{"acl_principal": "User:CN=a, O=b"}, "exposure:deny/User:CN=a__O=b", "only a mapping rule or a login"},
+		"Write on the cluster":     {onCluster("Write"), ineffective, "does not check Write"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, config := newFake(t, closed), denying(c.changed)
@@ -108,6 +114,10 @@ func TestDenyThatMayMatchPasses(t *testing.T) {
 		"groups that begin with an asterisk": {
 			values{"resource_type": "Group", "resource_name": "*", "resource_pattern_type_filter": "Prefixed"}, "begin with an asterisk",
 		},
+		"an operation of another type": {values{"resource_type": "Group", "acl_operation": "Write"}, "does not check Write"},
+
+		"Delete on the cluster":    {onCluster("Delete"), ""},
+		"a certificate":            {values{"acl_principal": `User:CN=Jane Doe,O=Example\, Inc.`}, ""},
 		"a principal of a plug-in": {values{"acl_principal": "Group:contractors"}, ""},
 		"all topics":               {values{"resource_name": "*"}, ""},
 		"a prefix of dots":         {values{"resource_name": ".", "resource_pattern_type_filter": "Prefixed"}, ""},

@@ -30,7 +30,7 @@ func whyNoMatch(a kafkaapi.ACL, ignoresRange bool) string {
 	}
 
 	var warnings diag.Diagnostics
-	if kind, name, ok := strings.Cut(a.Principal, ":"); ok && principalSpelling(kind, name) != a.Principal {
+	if kind, name, ok := strings.Cut(a.Principal, ":"); ok && (principalSpelling(kind, name) != a.Principal || isSpacedCertificate(kind, name)) {
 		warnings.Append(checkPrincipal(path.Empty(), a.Principal))
 	}
 	if a.Host != "" {
@@ -41,6 +41,9 @@ func whyNoMatch(a kafkaapi.ACL, ignoresRange bool) string {
 	}
 	if a.ResourceName != "" && (a.ResourceType == "Topic" || trim(a.ResourceName) != a.ResourceName) {
 		warnings.Append(checkResource(a))
+	}
+	if a.ResourceType == "Cluster" {
+		warnings.Append(checkOperation(a))
 	}
 
 	var details []string
@@ -59,6 +62,11 @@ func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
 		return diag.NewAttributeErrorDiagnostic(at, "Invalid principal", fmt.Sprintf(
 			"A principal has a type and a name, separated by a colon, such as %s. Got %q.",
 			diagnostics.QuoteHCL("User:"+strings.Trim(principal, ":")), principal))
+	case isSpacedCertificate(kind, name): // it proposes no name, because the order and the quotes of a copied one can differ too
+		return diag.NewAttributeWarningDiagnostic(at, "Spaces in the name of a certificate", fmt.Sprintf(
+			"Kafka names the user of a certificate without spaces around the commas and equals signs, "+
+				"so only a mapping rule or a login can have the spelling %q. "+
+				"Take the name after subject= from this command: openssl x509 -noout -subject -nameopt RFC2253 -in CERTIFICATE", principal))
 	case principalSpelling(kind, name) != principal:
 		return misspelled(at, principal, principalSpelling(kind, name))
 	case strings.Contains(wildcardCertificate.ReplaceAllString(name, ""), "*") && name != "*":
@@ -71,9 +79,28 @@ func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
 // wildcardCertificate matches the asterisk that is a part of a certificate's name.
 var wildcardCertificate = regexp.MustCompile(`(?i)\bCN=\*\.`)
 
+var (
+	// escapedOrQuoted matches the parts of a certificate's name in which commas, equals signs and spaces belong to a value.
+	escapedOrQuoted = regexp.MustCompile(`\\.|"(\\.|[^"\\])*"`)
+	// certificateName matches a name that begins with an attribute, and has one of the usual attributes of certificates.
+	certificateName = regexp.MustCompile(`(?i)^([\w.]+ *=(.*,)? *)?(CN|OU|O|L|ST|C|DC|UID) *=`)
+	// spacedSeparator matches a space beside the comma before an attribute, or beside the equals sign after it.
+	spacedSeparator = regexp.MustCompile(`( ,|, ) *[\w.]+ *=|(^|,)[\w.]+( +=|= )`)
+)
+
+// isSpacedCertificate reports whether a user has the name of a certificate as keytool and openssl print it by default.
+// Kafka uses the format of RFC 2253.
+func isSpacedCertificate(kind, name string) bool {
+	name = escapedOrQuoted.ReplaceAllString(trim(name), "_")
+	return strings.EqualFold(trim(kind), "User") && certificateName.MatchString(name) && spacedSeparator.MatchString(name)
+}
+
 // principalSpelling returns a principal as Kafka names a client. Other types than User belong to plug-ins.
 func principalSpelling(kind, name string) string {
-	kind, name = trim(kind), trim(name)
+	endsWithEscapedSpace := strings.HasSuffix(name, `\ `) // as a value in a certificate's name may
+	if kind, name = trim(kind), trim(name); endsWithEscapedSpace {
+		name += " "
+	}
 	if strings.EqualFold(kind, "User") {
 		return "User:" + strings.TrimPrefix(name, "User:")
 	}
@@ -178,12 +205,12 @@ func checkOperation(a kafkaapi.ACL) diag.Diagnostic {
 }
 
 // operationsOf returns the operations that Kafka checks for a resource type besides "All"
-// (AclEntry.supportedOperations), nil for an unknown type.
+// (AclEntry.supportedOperations), nil for an unknown type. KRaft also checks Delete on the cluster, for every topic.
 func operationsOf(resourceType string) []string {
 	return map[string][]string{
 		"Topic":           {"Read", "Write", "Create", "Describe", "Delete", "Alter", "DescribeConfigs", "AlterConfigs"},
 		"Group":           {"Read", "Describe", "Delete", "DescribeConfigs", "AlterConfigs"},
-		"Cluster":         {"Create", "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "Alter", "Describe"},
+		"Cluster":         {"Create", "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite", "Alter", "Describe", "Delete"},
 		"TransactionalID": {"Describe", "Write", "TwoPhaseCommit"},
 		"DelegationToken": {"Describe"},
 		"User":            {"CreateTokens", "DescribeTokens"},

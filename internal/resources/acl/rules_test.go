@@ -32,7 +32,7 @@ func TestPrincipalNeedsATypeAndIsComparedExactly(t *testing.T) {
 	for principal, want := range map[string]outcome{
 		"User:alice":                  {},
 		"User:*":                      {},
-		"User:CN=orders,OU=a, O=b|c":  {},
+		"User:CN=orders,OU=a,O=b|c":   {},
 		"Group:admins":                {},
 		"alice":                       {"error", `"User:alice"`},
 		"":                            {"error", "separated by a colon"},
@@ -53,6 +53,29 @@ func TestPrincipalNeedsATypeAndIsComparedExactly(t *testing.T) {
 		"User:alice*":                 {"warning", `"User:*"`},
 	} {
 		want.verify(t, principal, checkPrincipal(path.Empty(), principal))
+	}
+}
+
+func TestNameOfACertificateHasNoSpacesBetweenItsParts(t *testing.T) {
+	for _, name := range []string{
+		"CN=billing, OU=web, O=Example", "CN=billing ,OU=web", "CN=billing,OU=web,  O=Example", "C = US, O = Example, CN = billing",
+		"CN = billing", "CN= billing", "CN=billing,OU =web", "cn=billing, ou=web", `CN=Jane, O="Example, Inc.", C=US`,
+		"EMAILADDRESS=ops@example.com, CN=mailer", "CN=mailer,O=Example, OID.2.5.4.97=DE123", `CN=back\\, O=Example`,
+	} {
+		for _, kind := range []string{"User:", "user:"} {
+			said := checkPrincipal(path.Empty(), kind+name)
+			if (outcome{"warning", "openssl x509 -noout -subject -nameopt RFC2253"}).verify(t, name, said); said != nil && strings.Contains(said.Detail(), "Write ") {
+				t.Errorf("The order of a copied name can differ too, but the warning proposes one: %s", said.Detail())
+			}
+		}
+	}
+
+	for _, principal := range []string{
+		"User:CN=Jane Doe,OU=Data Platform,L=New York", `User:CN=Doe\, Jane,O=Example\, C\=1`, `User:CN=a \= b\ ,O=Example`,
+		`User:CN=app,O=Example\ `, `User:CN=app,O="Example, C=1"`, "User:CN=Doe, Jane", "User:CN=app+UID=7,O=Example",
+		"User:Doe, Jane", "User:billing, O=Example", "User:team=a, role=b", "Group:CN=admins, OU=groups",
+	} {
+		outcome{}.verify(t, principal, checkPrincipal(path.Empty(), principal))
 	}
 }
 
@@ -109,6 +132,8 @@ func TestOperationWithoutEffectIsAWarning(t *testing.T) {
 		{"Topic", "All"}:                {},
 		{"Group", "Write"}:              {"warning", "All, Read, Describe"},
 		{"Cluster", "IdempotentWrite"}:  {},
+		{"Cluster", "Delete"}:           {},
+		{"Cluster", "Write"}:            {"warning", "does not check Write"},
 		{"SomethingNew", "Read"}:        {},
 		{"TransactionalID", "Describe"}: {},
 	} {
