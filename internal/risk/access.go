@@ -176,14 +176,8 @@ func (a access) isCause(changed ACL, use Use) bool {
 func (a access) impactOf(use Use) impact {
 	needs := use.needs(a.Dialect)
 
-	// Each known host has a client. Otherwise it is on one of the hosts, and all of them must lose.
-	hostSets := slices.Collect(slices.Chunk(use.Hosts, 1))
-	if len(hostSets) == 0 {
-		hostSets = [][]string{a.hosts(needs)}
-	}
-
 	var worst impact
-	for _, hosts := range hostSets {
+	for _, hosts := range a.hostSets(use) {
 		if found := a.impactAt(needs, hosts); len(worst.causes) == 0 || found.isTotal() {
 			worst = found
 		}
@@ -198,6 +192,15 @@ func (a access) impactOf(use Use) impact {
 		return impact{}
 	}
 	return worst
+}
+
+// hostSets returns the possible hosts of each client of a use. Each known host has a client. Otherwise it is on one
+// of the hosts, and all of them must lose.
+func (a access) hostSets(use Use) [][]string {
+	if len(use.Hosts) == 0 {
+		return [][]string{a.hosts(use.needs(a.Dialect))}
+	}
+	return slices.Collect(slices.Chunk(use.Hosts, 1))
 }
 
 // isIDOfAnother reports whether only an ACL on all transactional IDs is lost, and another principal keeps the ID. An
@@ -251,9 +254,11 @@ func (a access) outcome(principal string, hosts []string, needs []need) (causes 
 func (a access) isAdministrator(c client, needs []need, causes []ACL) bool {
 	all := true
 	for _, n := range needs {
-		isGeneral := a.protects(n.resource) && !a.anyOn(n.resource, func(acl ACL) bool {
-			return a.Dialect.allows(acl, c, n) && (acl.Principal == everyone || !acl.scope().isAll())
-		})
+		isGeneral := a.protects(n.resource)
+		for acl := range a.of(c.principal) {
+			isSpecific := acl.Principal == everyone || !acl.scope().isAll()
+			isGeneral = isGeneral && (!isSpecific || !a.Dialect.allows(acl, c, n))
+		}
 		names := func(cause ACL) bool { return !cause.scope().isAll() && cause.scope().covers(n.resource) }
 		if isGeneral && slices.ContainsFunc(causes, names) {
 			return true

@@ -29,6 +29,9 @@ type ACLChanges struct {
 	denies []ACL
 	// areLogins says that the removals stand for deleted credentials: see LoginThreats.
 	areLogins bool
+	// withoutLogin has the principals of those credentials, and keepers the results of firmKeepers.
+	withoutLogin map[string]bool
+	keepers      map[useKey][]string
 
 	// guessed has the results of addGuesses.
 	guessed []Use
@@ -45,6 +48,7 @@ func NewACLChanges() *ACLChanges {
 	return &ACLChanges{
 		Leaving: map[ACL]ACL{}, givenUp: map[ACL]ACL{},
 		declared: map[ACL]bool{}, created: map[ACL]bool{},
+		withoutLogin: map[string]bool{}, keepers: map[useKey][]string{},
 		noted: map[noteKind]bool{}, reported: map[Finding]bool{},
 	}
 }

@@ -44,5 +44,6 @@
 //	aclchanges.go    all changes of ACLs in a plan; access.go: which clients they take access from
 //	uses.go          rules: ACLs and credentials of running applications
 //	logins.go        a user that loses its last credential, judged like the removal of its Allows
+//	opentopics.go    users without an Allow that lose their last credential while every user may use a topic
 //	self.go          Terraform as a client, and its own credential
 package risk

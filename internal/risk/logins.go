@@ -16,10 +16,14 @@ const ShiftedCredentials = "If a list has shifted under count, use for_each with
 
 const renamedCredential = "If you only renamed the resource, add a moved block. " + ShiftedCredentials
 
+// keepLogin has the remedies for a deleted credential that clients still need.
+const keepLogin = "If the user must stay, declare it again. A job that runs without its variables can cause this plan. " +
+	renamedCredential + " To change the user or the mechanism, add a second resource, and move the clients to it first."
+
 // LoginThreats records the loss of a user's last credential as the removal of all its Allows, and returns the threats
 // for Outages. logins must have no changes of real ACLs, because the rules about those would count the Allows as deleted.
 func (f ACLFacts) LoginThreats(principal string, logins *ACLChanges) []Threat {
-	logins.areLogins = true
+	logins.areLogins, logins.withoutLogin[principal] = true, true
 
 	var removals []ACLChange
 	for _, acl := range slices.SortedFunc(slices.Values(f.byPrincipal[principal]), compareACLs) {
@@ -33,6 +37,49 @@ func (f ACLFacts) LoginThreats(principal string, logins *ACLChanges) []Threat {
 		threats = append(threats, f.Threats(removal, logins)...)
 	}
 	return threats
+}
+
+// useKey has all that decides who may have a use.
+type useKey struct {
+	needs [maxNeeds]need
+	hosts string
+}
+
+// keepsLogin reports whether a use certainly keeps a user, so that the lost logins are no outage of it. Hundreds of users
+// can share the topics of a prefix, so it looks at all of them only once for each use.
+func (f ACLFacts) keepsLogin(use Use, logins *ACLChanges) bool {
+	key := useKey{hosts: strings.Join(use.Hosts, " ")}
+	copy(key.needs[:], use.needs(f.Dialect))
+
+	keepers, isKnown := logins.keepers[key]
+	if !isKnown {
+		keepers = access{Authorizer: f.Authorizer, changes: logins}.firmKeepers(use)
+	}
+	for len(keepers) > 0 && logins.withoutLogin[keepers[0]] {
+		keepers = keepers[1:]
+	}
+	logins.keepers[key] = keepers
+
+	return len(keepers) > 0 && !logins.withoutLogin[everyone] // a user named "*" takes Allows from the others
+}
+
+// firmKeepers returns the principals that keep a use at each of its hosts, and that no further loss can make administrators.
+func (a access) firmKeepers(use Use) []string {
+	needs, hostSets := use.needs(a.Dialect), a.hostSets(use)
+
+	var possibleCauses []ACL
+	for _, n := range needs {
+		possibleCauses = slices.AppendSeq(possibleCauses, a.on(n.resource))
+	}
+	possibleCauses = slices.CompactFunc(possibleCauses, func(a, b ACL) bool { return a.scope() == b.scope() })
+
+	isFirm := func(c client) bool { return !a.isAdministrator(c, needs, possibleCauses) }
+	return slices.DeleteFunc(a.principals(needs), func(principal string) bool {
+		return slices.ContainsFunc(hostSets, func(hosts []string) bool {
+			_, keeps := a.outcome(principal, hosts, needs)
+			return !slices.ContainsFunc(keeps, isFirm)
+		})
+	})
 }
 
 // LoginNotRead returns the finding about a deleted credential if the ACLs or the other credentials could not be listed.
@@ -59,8 +106,5 @@ func lostLogin(use Use, plan string, got impact) Finding {
 	}
 
 	return Harm(Outage, use.Topic, summary, strings.Join([]string{use.Seen, plan, got.describeLoss("has this access")}, " ")+
-		" Their open connections work until the next login.\n\n"+
-		"If the user must stay, declare it again. A job that runs without its variables can cause this plan. "+
-		renamedCredential+" To change the user or the mechanism, add a second resource, and move the clients to it first. "+
-		"If the login must end, "+stop)
+		" Their open connections work until the next login.\n\n"+keepLogin+" If the login must end, "+stop)
 }

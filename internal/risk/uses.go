@@ -39,6 +39,9 @@ type Use struct {
 
 const idempotentWrite = "IdempotentWrite"
 
+// maxNeeds is the most permissions that needs returns.
+const maxNeeds = 5
+
 func (u Use) needs(d Dialect) []need {
 	var needs []need
 	add := func(kind, name, operation string) {
@@ -151,7 +154,7 @@ func (f ACLFacts) hitBy(t Threat, uses []Use, changes *ACLChanges) []Use {
 	var hit []Use
 	for _, use := range uses {
 		applies := func(n need) bool { return t.scope().covers(n.resource) }
-		if !slices.ContainsFunc(use.needs(f.Dialect), applies) {
+		if !slices.ContainsFunc(use.needs(f.Dialect), applies) || changes.areLogins && f.keepsLogin(use, changes) {
 			continue
 		}
 		if f.Unprotected != Open && (access{f.Authorizer, changes, false}).isCause(t.changed, use) ||
@@ -362,14 +365,16 @@ func ReadWithoutMembers(group, topic string, committed map[int32]int64, writes W
 
 // MayJoin reports whether a principal may be the one that runs the group of a use.
 func (f ACLFacts) MayJoin(principal string, use Use) bool {
-	now := access{f.Authorizer, NewACLChanges(), f.Unprotected != Closed}
-	joins := need{f.Dialect.resource("Group", use.Group), "Read"}
+	return f.mayNow(principal, use.Hosts, need{f.Dialect.resource("Group", use.Group), "Read"})
+}
 
-	hosts := use.Hosts
+// mayNow reports whether a principal may have a permission at one of the hosts, or at some host if there are none.
+func (f ACLFacts) mayNow(principal string, hosts []string, n need) bool {
+	now := access{f.Authorizer, &ACLChanges{}, f.Unprotected != Closed}
 	if len(hosts) == 0 {
-		hosts = now.hosts([]need{joins})
+		hosts = now.hosts([]need{n})
 	}
-	return slices.ContainsFunc(hosts, func(host string) bool { return now.may(client{principal, host}, joins) })
+	return slices.ContainsFunc(hosts, func(host string) bool { return now.may(client{principal, host}, n) })
 }
 
 // PossibleReads returns one use for each pair of a topic and a group that the threat may concern, as far as the ACLs of
@@ -415,6 +420,8 @@ func (a Authorizer) readScopes(principal, kind string, t Threat) []scope {
 	return append(slices.DeleteFunc(all, func(s scope) bool { return !t.scope().covers(s) }), t.scope())
 }
 
+const mayStopApplication = "Change of a credential may stop a running application"
+
 // UsedCredential returns the note about a credential that is deleted or gets a new password, if its user has ACLs on
 // topics in use. Kafka does not show who is logged in, so this is no risk. LoginThreats finds the cases that ACLs prove.
 func UsedCredential(user, mechanism string, change CredentialChange, uses []Use) []Finding {
@@ -438,7 +445,7 @@ func UsedCredential(user, mechanism string, change CredentialChange, uses []Use)
 	if others := otherGroups(uses, use.Group); len(others) > 0 {
 		seen += " The user may also run " + groupList(others) + "."
 	}
-	return []Finding{Note("Change of a credential may stop a running application", fmt.Sprintf(
+	return []Finding{Note(mayStopApplication, fmt.Sprintf(
 		"This plan %s the %s credential of %q. %s "+
 			"Clients with the present password keep their connections, and fail at their next login. %s",
 		does, mechanism, user, seen, remedy))}

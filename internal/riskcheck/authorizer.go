@@ -51,17 +51,23 @@ func (f *Facts) listedACLs(ctx context.Context) listedACLs {
 // ACLsWithDefault is ACLs with the facts about resources that have none. Call it after ACLs has succeeded.
 func (f *Facts) ACLsWithDefault(ctx context.Context) risk.ACLFacts {
 	return f.aclDefault.Value(func() risk.ACLFacts {
+		facts := f.aclsWithUnprotected(ctx)
+		if facts.Unprotected == risk.Open || facts.Unprotected == risk.MaybeOpen {
+			facts.Existing = f.resourceNames(ctx)
+		}
+		return facts
+	})
+}
+
+// aclsWithUnprotected is ACLsWithDefault without the names of topics and groups.
+func (f *Facts) aclsWithUnprotected(ctx context.Context) risk.ACLFacts {
+	return f.aclUnprotected.Value(func() risk.ACLFacts {
 		authorizer := f.listedACLs(ctx).authorizer
 		unprotected, err := readUnprotected(ctx, f.kafka, authorizer)
 		if err != nil {
 			return risk.ACLFacts{Authorizer: authorizer, Unprotected: risk.Unreadable, Reason: notRead(err)}
 		}
-
-		facts := risk.ACLFacts{Authorizer: authorizer, Unprotected: unprotected, Policy: f.settings.Policy, InApply: f.settings.IsApply}
-		if unprotected != risk.Closed {
-			facts.Existing = f.resourceNames(ctx)
-		}
-		return facts
+		return risk.ACLFacts{Authorizer: authorizer, Unprotected: unprotected, Policy: f.settings.Policy, InApply: f.settings.IsApply}
 	})
 }
 

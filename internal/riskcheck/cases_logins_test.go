@@ -3,6 +3,7 @@
 package riskcheck
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -29,6 +30,8 @@ func logins(texts ...string) fact {
 
 func deleteLogin(text string) Credentials { return Credentials{Deleted: login(text)} }
 
+func notedLogin(text string) Credentials { return Credentials{Deleted: login(text), MustGoOn: true} }
+
 func loginCases() map[string]cases {
 	deleted, written := deleteLogin("app 512"), topic("orders", "", records(1, time.Minute))
 	producer := given{logins("app 512", "green 512"), acls("Allow app Write Topic orders"), written}
@@ -38,7 +41,7 @@ func loginCases() map[string]cases {
 		return want{harm("outage:orders", texts...).without("deletes the ACL")}
 	}
 
-	return map[string]cases{"the applications that lose their only login": {
+	return map[string]cases{"the applications that lose their only login": merged(openLoginCases(), cases{
 		harm: scenarios{
 			"a producer": {given: producer, change: deleted, want: stops("lose their login", `credential of "User:app"`, "declare it again")},
 			"a consumer": {given: reader.and(groups(consumer("app", "orders"))), change: deleted, want: stops(`Group "app"`, "stop the application")},
@@ -60,8 +63,12 @@ func loginCases() map[string]cases {
 			"the other mechanism stays": {given: both, change: deleted, unsent: []request{readWrites, readGroups}},
 			"the user has no ACL":       {given: producer, change: deleteLogin("green 512"), unsent: []request{readWrites, readGroups}},
 			"Kafka lacks it already":    {given: producer.and(logins()), change: deleted},
-			"no authorizer":             {given: producer.and(failing(readACLs, kafkaapi.ErrNoAuthorizer)), change: deleted},
-			"nothing is deleted":        {given: producer, change: Credentials{}, unsent: []request{readACLs, readCredentials}},
+			"a deletion that must go on": {
+				given: producer, change: notedLogin("app 512"), want: want{note("lose their login", "declare it again")},
+			},
+			"after a deletion that must go on": {given: shared, earlier: []Change{notedLogin("green 512")}, change: deleted},
+			"before one":                       {given: shared, earlier: []Change{deleteLogin("green 512")}, change: notedLogin("app 512")},
+			"nothing is deleted":               {given: producer, change: Credentials{}, unsent: []request{readACLs, readCredentials}},
 		},
 		unread: scenarios{
 			"ACLs": {given: producer.and(denied(readACLs)), change: deleted, want: want{unchecked("outage:credential/app", reasonFor(readACLs)).quiet()}},
@@ -73,8 +80,9 @@ func loginCases() map[string]cases {
 				given: producer.and(denied(readWrites)), change: deleted,
 				want: want{unchecked("outage:orders", "a deleted credential", reasonFor(readWrites)).without("deletes the ACL")},
 			},
+			"records, for a deletion that must go on": {given: producer.and(denied(readWrites)), change: notedLogin("app 512")},
 		},
-	}}
+	})}
 }
 
 func TestDeletedLoginsHaveOneVerdictInEveryOrder(t *testing.T) {
@@ -95,6 +103,39 @@ func TestDeletedLoginsHaveOneVerdictInEveryOrder(t *testing.T) {
 		}
 		if !slices.Equal(ids, []string{"outage:orders"}) {
 			t.Errorf("In the order %v, the risks are %q", order, ids)
+		}
+	}
+}
+
+// Allocations stand for the work, which must not depend on how many other users share a topic.
+func TestWorkForDeletedLoginsGrowsWithTheirNumber(t *testing.T) {
+	allocations := func(users int, order func([]string)) float64 {
+		var names []string
+		var shared given
+		for i := range users {
+			names = append(names, fmt.Sprintf("site-%03d 512", i))
+			shared = shared.and(acls(fmt.Sprintf("Allow site-%03d All Topic meters.*", i), fmt.Sprintf("Allow site-%03d Read Group *", i)))
+		}
+		for i := range 20 {
+			name := fmt.Sprint("meters.", i)
+			shared = shared.and(topic(name, "", records(1, time.Minute)), groups(consumer(name, name)))
+		}
+		cluster := shared.and(logins(names...)).cluster()
+		order(names)
+
+		return testing.AllocsPerRun(1, func() {
+			facts := cluster.facts()
+			for i, name := range names {
+				if stops := len(Check(t.Context(), facts, deleteLogin(name))) > 0; stops != (i == users-1) {
+					t.Fatalf("Deletion %d of %d stops: %t", i+1, users, stops)
+				}
+			}
+		})
+	}
+
+	for _, order := range []func([]string){slices.Sort[[]string], slices.Reverse[[]string]} {
+		if few, many := allocations(25, order), allocations(100, order); many > 5*few {
+			t.Errorf("Four times the users need %.1f times the allocations", many/few)
 		}
 	}
 }

@@ -20,9 +20,11 @@ type Credentials struct {
 	// Deleted is the credential that the resource gives up, whoever logs in with it. It is the zero value if the
 	// new name is unknown or Kafka has it, as in a shifted list.
 	Deleted kafkaapi.ScramCredential
+	// MustGoOn says that the loss of Deleted gets only a note.
+	MustGoOn bool
 }
 
-func (c Credentials) record(f *Facts) { f.deletedCredentials.Store(c.Deleted, true) }
+func (c Credentials) record(f *Facts) { c.logins(f).credentials.Store(c.Deleted, true) }
 
 // Credential is the change of one credential. The zero value has none.
 type Credential struct {

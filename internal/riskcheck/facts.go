@@ -4,7 +4,6 @@ package riskcheck
 
 import (
 	"context"
-	"sync"
 	"sync/atomic"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -24,13 +23,14 @@ type Facts struct {
 	changes      *plannedChanges
 	replacements plannedReplacements
 
-	// deletedCredentials has a kafkaapi.ScramCredential for each, and lostLogins the Allows of the users that keep none.
-	deletedCredentials sync.Map
-	lostLogins         plannedACLs
+	// The deletions that get only a note do not add up with the others, or the order would decide on a stop.
+	deletedLogins, notedLogins deletedLogins
+	openUse                    lazy.Cell[risk.OpenUse]
 
 	aclChanges       plannedACLs
 	acls             lazy.Cell[listedACLs]
 	credentials      lazy.Cell[map[kafkaapi.ScramCredential]int32]
+	aclUnprotected   lazy.Cell[risk.ACLFacts]
 	aclDefault       lazy.Cell[risk.ACLFacts]
 	groupUses        lazy.Cell[[]risk.Use]
 	allTopicNames    lazy.Cell[topicNames]
