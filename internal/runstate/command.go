@@ -176,6 +176,10 @@ func (c *Command) isCertainlyApply() bool {
 	return c.IsApplying() || c.announcesApply && c.ExpectsApply() && !c.refreshed.Load()
 }
 
+// MayBeApply reports whether nothing has shown the command to be a plan. The plans that OpenTofu repeats before the first
+// write of an apply look like those of -refresh=false.
+func (c *Command) MayBeApply() bool { return !c.refreshed.Load() }
+
 // FailsAsAWhole reports whether Terraform discards the results of all resources after the error of one. It
 // keeps those of an apply and of other plans, and may write a configuration from those of an import.
 func (c *Command) FailsAsAWhole() bool {

@@ -38,7 +38,7 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model, pr
 	// An unknown name may stay the same, and checkUpdate stops for one that Kafka has.
 	isTakeover := change.Overwritten.Change == risk.OtherPassword && change.Overwritten.Err == nil
 	if planned != state.credential() && !plan.id().IsUnknown() && !isTakeover {
-		change.Deleted = state.credential()
+		change.Deleted, change.MustGoOn = state.credential(), planned.User != "" && r.Run.Command.MayBeApply()
 	}
 	return append(diags, r.Run.CheckRisks(ctx, change)...)
 }

@@ -102,6 +102,23 @@ func TestDeletedCredentialsOfOnePlanAddUp(t *testing.T) {
 		inEveryOrder(t, tf, both, [2]values{nil, nil}, stopsOrders)
 	})
 
+	t.Run("two users without ACLs, on a topic that everyone may write", func(t *testing.T) {
+		tf, _ := withProducers(t)
+		tf.Apply(tf.Resource("kafka_acl"), values{
+			"acl_principal": "User:*", "acl_operation": "Write", "acl_permission_type": "Allow", "resource_type": "Topic", "resource_name": "orders",
+		})
+		both := [2]*acctest.Resource{created(tf, credential("alice", nil)), created(tf, credential("bob", nil))}
+		inEveryOrder(t, tf, both, [2]values{nil, credential("bob", nil)})
+		inEveryOrder(t, tf, both, [2]values{nil, nil}, "outage:credential/alice", "outage:credential/bob")
+		inEveryOrder(t, tf.Accepting("outage:credential/alice"), both, [2]values{nil, nil}, "outage:credential/bob")
+
+		t.Log("Only the plan needs the entries.")
+		planning, applying := tf.Accepting("outage:credential/*").Walk(), tf.Walk()
+		for _, r := range both {
+			applying.Apply(planning.Plan(r, nil), nil).None(t)
+		}
+	})
+
 	t.Run("a rename without a moved block", func(t *testing.T) {
 		tf, all := withProducers(t, "alice")
 		inEveryOrder(t, tf, [2]*acctest.Resource{all[0], tf.Resource(scramUser)}, [2]values{nil, rotated}, stopsOrders, overwritesAlice)

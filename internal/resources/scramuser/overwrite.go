@@ -52,7 +52,11 @@ func (r *Resource) checkCreate(ctx context.Context, config, plan model, former k
 			"Terraform replaces the resource of %s. Clients can no longer log in if their password differs from the declared one. "+
 				"Remove the cause of the replacement, such as -replace or replace_triggered_by. %s", former, howToRotate(config)))))
 	}
-	return r.checkTakeover(ctx, plan, r.lockoutIfOwn(plan, r.takeoverByCreate(config, plan)))
+	diags := r.checkTakeover(ctx, plan, r.lockoutIfOwn(plan, r.takeoverByCreate(config, plan)))
+	if len(diags) > 0 {
+		return diags
+	}
+	return r.checkOtherMechanism(ctx, plan, former)
 }
 
 // howToRotate returns the remedy for the attribute that has the password.
@@ -75,10 +79,14 @@ func (r *Resource) lockoutIfOwn(plan model, finding risk.Finding) risk.Finding {
 // checkUpdate reports an update that replaces a password which the user has not given up.
 func (r *Resource) checkUpdate(ctx context.Context, config, plan, state model, private shared.PrivateReader) diag.Diagnostics {
 	if plan.credential() != state.credential() {
-		return r.checkTakeover(ctx, plan, r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
+		takeover := r.overwrite(config, plan, replacesPassword(plan), fmt.Sprintf(
 			"Kafka already has %s, and the state of this instance has %s. Clients that use its present password can no longer log in. "+
 				"%s Otherwise, correct username or scram_mechanism. If an interrupted apply wrote this password, accept the risk.",
-			plan.credential(), state.credential(), risk.ShiftedCredentials)))
+			plan.credential(), state.credential(), risk.ShiftedCredentials))
+		if r.Run.Command.MayBeApply() { // the other instances of a shifted list would go on, and leave a credential twice in the state
+			takeover = takeover.WithoutRisk()
+		}
+		return r.checkTakeover(ctx, plan, takeover)
 	}
 
 	isImported, diags := shared.ReadPrivate[bool](ctx, private, importedKey)
@@ -123,8 +131,7 @@ func (r *Resource) checkTakeover(ctx context.Context, plan model, takeover risk.
 }
 
 // recheckCreate is checkTakeover for the apply of a create, whose plan may not have known the name or the credential.
-// An update has no such check: the other instances of a shifted list would go on, and leave a credential twice in the state.
-// Only the plan that OpenTofu repeats before its first write can still stop one.
+// An update has no such check, for the reason in checkUpdate.
 func (r *Resource) recheckCreate(ctx context.Context, config, plan model) diag.Diagnostics {
 	if r.Run.HasDeleted(ctx, plan.credential()) {
 		return nil

@@ -92,6 +92,29 @@ func TestApplyDoesNotStopAnUpdateWithAnUnknownName(t *testing.T) {
 	append(p.Diagnostics, tf.ApplyWalk().Apply(p, rotated)...).None(t)
 }
 
+// OpenTofu plans again before its first write, in a process that has refreshed nothing.
+func TestUpdateToAnotherUserHasOnlyNotesWithoutARefresh(t *testing.T) {
+	for user, words := range map[string]string{"bob": "Apply replaces an existing password", "carol": "will lose their login"} {
+		tf, all := withProducers(t, "alice")
+		created(tf, credential("bob", nil))
+		p := tf.Plan(all[0], credential("", values{"username": acctest.Unknown}))
+		p.Diagnostics.NoErrors(t)
+
+		said := tf.Walk().Apply(p, credential(user, nil))
+		said.NoErrors(t)
+		if said.Expect(t, words); strings.Contains(said.String(), "Risk: ") {
+			t.Errorf("A note has the line of a risk: %s", said)
+		}
+		tf.Empty(all[0], credential(user, nil))
+	}
+
+	t.Log("A deletion and a lockout stop without a refresh too.")
+	tf, all := withProducers(t, "alice")
+	tf.Walk().Plan(all[0], nil).Diagnostics.Stop(t, stopsOrders)
+	tf.Provider["protected_principals"] = []string{"User:alice"}
+	tf.Walk().Plan(all[0], credential("bob", nil)).Diagnostics.Stop(t, "lockout:credential/alice")
+}
+
 func TestPlanStopsEachReplacement(t *testing.T) {
 	for name, planned := range map[string]values{
 		"known":             rotated,
@@ -195,12 +218,19 @@ func TestCreatePassesIfTheApplyMayNotListCredentials(t *testing.T) {
 	tf.Empty(r, config)
 }
 
-// inEveryOrder refreshes and plans two resources in each order that Terraform can have, also without a refresh. It
-// fails the test unless exactly these risks stop the plan.
+// The orders in which Terraform can plan two resources. A digit is the refresh of a resource, and a letter its plan.
+var withRefresh, withoutRefresh = []string{"0a1b", "01ab", "01ba", "10ab", "10ba", "1b0a"}, []string{"ab", "ba"}
+
+// inEveryOrder plans two resources in each order, also without a refresh. It fails the test unless exactly these risks
+// stop the plan.
 func inEveryOrder(t *testing.T, tf *acctest.Terraform, both [2]*acctest.Resource, wanted [2]values, want ...string) {
 	t.Helper()
-	// A digit is the refresh of a resource, and a letter its plan.
-	for _, order := range []string{"0a1b", "01ab", "01ba", "10ab", "10ba", "1b0a", "ab", "ba"} {
+	inOrders(t, tf, slices.Concat(withRefresh, withoutRefresh), both, wanted, want...)
+}
+
+func inOrders(t *testing.T, tf *acctest.Terraform, orders []string, both [2]*acctest.Resource, wanted [2]values, want ...string) {
+	t.Helper()
+	for _, order := range orders {
 		var said acctest.Diagnostics
 		w := tf.Walk()
 		for _, step := range order {
@@ -230,7 +260,8 @@ func TestStatesOfOtherResourcesDoNotCount(t *testing.T) {
 	t.Log("A rename without a moved block, a list with a new first element, and one that loses its first.")
 	inEveryOrder(t, tf, [2]*acctest.Resource{alice, created}, [2]values{nil, rotated}, overwritesAlice)
 	inEveryOrder(t, tf, [2]*acctest.Resource{alice, created}, [2]values{credential("carol", nil), rotated}, overwritesAlice)
-	inEveryOrder(t, tf, [2]*acctest.Resource{bob, alice}, [2]values{rotated, nil}, overwritesAlice)
+	inOrders(t, tf, withRefresh, [2]*acctest.Resource{bob, alice}, [2]values{rotated, nil}, overwritesAlice)
+	inOrders(t, tf, withoutRefresh, [2]*acctest.Resource{bob, alice}, [2]values{rotated, nil})
 }
 
 func TestOtherIterationsAloneStopBesideAWriteOnlyPassword(t *testing.T) {
