@@ -21,6 +21,7 @@ env:
   KAFKA_ACCEPT_RISKS: ${{ vars.KAFKA_ACCEPT_RISKS }}
   KAFKA_PROTECTED_PRINCIPALS: User:terraform-apply
 
+# With exec, the signal that cancels a step reaches Terraform, and not only the shell.
 jobs:
   plan:
     if: github.event_name != 'schedule'
@@ -34,9 +35,9 @@ jobs:
         with:
           terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
-      - run: terraform init -input=false
-      - run: sh ci/summary.sh Plan terraform plan -input=false -json -out=kafka.tfplan
-      - run: sh ci/summary.sh Changes terraform show -no-color kafka.tfplan
+      - run: exec terraform init -input=false
+      - run: exec sh ci/summary.sh Plan terraform plan -input=false -json -out=kafka.tfplan
+      - run: exec sh ci/summary.sh Changes terraform show -no-color kafka.tfplan
       # Every reader of the repository can download the plan, with sensitive values in clear text.
       - uses: actions/upload-artifact@v7
         if: github.event_name == 'push'
@@ -63,10 +64,10 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: plan
-      - run: terraform init -input=false
+      - run: exec terraform init -input=false
       - run: |
           echo "::stop-commands::$(openssl rand -hex 16)" # names in the output are no workflow commands
-          terraform apply -input=false kafka.tfplan
+          exec terraform apply -input=false kafka.tfplan
 
   unmanaged:
     if: github.event_name == 'schedule'
@@ -80,9 +81,9 @@ jobs:
         with:
           terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
-      - run: terraform init -input=false
-      - run: terraform show -json > state.json
+      - run: exec terraform init -input=false
+      - run: exec terraform show -json > state.json
       - run: >-
-          sh ci/summary.sh "Unmanaged objects" .terraform/providers/*/kafka-layout/kafka/*/*/terraform-provider-kafka*
+          exec sh ci/summary.sh "Unmanaged objects" .terraform/providers/*/kafka-layout/kafka/*/*/terraform-provider-kafka*
           export -list -managed state.json -exclude-regex '-(changelog|repartition)$'
           -exclude-regex '(?i)-subscription-(registration|response)(-[0-9]+)?-topic$'

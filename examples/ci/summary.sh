@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs a command, prints its output as Markdown, and adds it to the summary of the job. The exit code is that of the
 # command. With -json, Terraform's errors and warnings are sorted into sections, and equal ones are folded.
+# The script passes signals on to the command, and waits until it has ended.
 #
 # Usage: sh summary.sh TITLE COMMAND [ARGUMENT...]
 set -eu
@@ -13,8 +14,24 @@ for argument in "$@"; do [ "$argument" != -json ] || json=true; done
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-code=0
-"$@" > "$work/output" 2>&1 || code=$?
+# Terraform exits at once after a second signal. In its own session, it does not get a signal to the process group,
+# such as Ctrl-C, both directly and from this script.
+if command -v setsid > /dev/null; then set -- setsid "$@"; fi
+
+# A shell runs traps only while the command is in the background. There, the command ignores SIGINT at its start, so it
+# always gets SIGTERM, which means the same to Terraform. It also needs the standard input under another number.
+exec 3<&0
+trap 'signalled=true; kill -TERM "${!:-}" 2> /dev/null || true' HUP INT TERM
+"$@" <&3 3<&- > "$work/output" 2>&1 &
+
+# A signal ends the wait before the command has ended.
+signalled=true
+while "$signalled"; do
+  signalled=false
+  code=0
+  wait "$!" || code=$?
+done
+trap '' HUP INT TERM
 
 jq -nrR --arg title "$title" --argjson code "$code" --argjson json "$json" '
   # Names from the cluster can contain any character. Markdown shows indented lines as plain text. The spaces break up
