@@ -14,6 +14,7 @@
 //	permissions_test.go      checks that the ACLs of an apply include those of the risk checks
 //	pipelines_test.go        checks the topics that the examples exclude, and runs the steps for Atlantis
 //	cancel_test.go           sends signals to the steps for GitHub, and to summary.sh
+//	sigterm_test.go          checks that the provider outlives the SIGTERM of a cancelled job
 //	filemaps_test.go         compares the maps in package comments, such as this one, with their folders
 //	makefile_test.go         checks that PKG, RUN and MATCH reach the commands of make
 //	demo_test.go             runs make demo, and compares its recording
