@@ -75,7 +75,8 @@ func WithTimeout(
 const timeAfterInterrupt = 5 * time.Second
 
 // outlastInterrupt returns the context for a write that begins now. Kafka stores a write that was sent, so the state
-// would lack it if an interrupt ended the wait at once. The deadline stays, and no write begins after an interrupt.
+// would lack it if an interrupt ended the wait at once. The deadline stays. An interrupt before this call prevents the
+// write. After a later one, an update may still begin to remove its former object.
 func outlastInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
 	if ctx.Err() != nil {
 		return ctx, func() {}
