@@ -138,7 +138,7 @@ func (b plannedBroker) stepAtStart(key string) string {
 		number = "former"
 	}
 	return fmt.Sprintf("A broker starts with %d and can only go to a number from %s in one step. "+
-		"Set the %s number in server.properties too, before the next restart.", steps[i].from, steps[i].allowed(), number)
+		"Set the %s number %s, before the next restart.", steps[i].from, steps[i].allowed(), number, withOtherCounts)
 }
 
 // conflictAtStart: if one change has a general config of listeners, Kafka rejects it if a running listener also gets

@@ -21,7 +21,8 @@ func TestSecondStepOfAThreadCountNeedsItsEntry(t *testing.T) {
 		b.Apply(r, declare(entity, withCleaners("2")))
 
 		second := declare(entity, withCleaners("4"))
-		b.Plan(r, second).Diagnostics.Stop(t, risk).Expect(t, "A restart can disable", "unlimited -> 30 days (broker 0)", "Set the new number in server.properties")
+		b.Plan(r, second).Diagnostics.Stop(t, risk).Expect(t, "A restart can disable", "unlimited -> 30 days (broker 0)",
+			"Set the new number and all other dynamic thread counts in server.properties, before the next restart.")
 		b.Plan(r, declare(entity, withCleaners("4").With("compression.gzip.level", acctest.Unknown))).Diagnostics.Stop(t, risk)
 
 		// The stop belongs to the plan.

@@ -154,6 +154,10 @@ func rejectedCounts(broker kafkaapi.EntityConfigs) []kafkaapi.Config {
 	})
 }
 
+// withOtherCounts completes the advice to set a thread count in server.properties. A listener starts with the general
+// count of that file, so a new one can put the listener's own dynamic count out of reach.
+const withOtherCounts = "and all other dynamic thread counts in server.properties"
+
 // wayOut says how a broker with these rejected thread counts gets to use its dynamic configs again.
 func wayOut(rejected []kafkaapi.Config) string {
 	var sentences []string
@@ -165,7 +169,7 @@ func wayOut(rejected []kafkaapi.Config) string {
 		sentences = append(sentences, fmt.Sprintf("Set %s%s to a number from %s, and apply.",
 			c.Name, place, stepOf(c.Value, c.Synonyms[0].Value).allowed()))
 	}
-	return strings.Join(sentences, " ") + " To keep the stored number instead, set it in server.properties and restart the broker."
+	return strings.Join(sentences, " ") + " To keep the stored number instead, set it " + withOtherCounts + ", and restart the broker."
 }
 
 // blockedByStored reports a change that leaves a rejected thread count as it is. A broker validates all of its dynamic

@@ -84,6 +84,7 @@ func TestRejectedThreadCountBlocksOtherChanges(t *testing.T) {
 	for change, want := range map[situation]string{
 		{set: "log.retention.ms=10"}:                "Error",
 		{set: "num.io.threads=20"}:                  "Set num.io.threads to a number from 4 to 16",
+		{set: "num.io.threads=21"}:                  "set it and all other dynamic thread counts in server.properties",
 		{set: "num.io.threads=16", ofDefault: true}: "Error",
 		{set: "num.io.threads=16"}:                  "",
 		{reset: "num.io.threads"}:                   "",
