@@ -16,17 +16,18 @@ var choices = map[string][]string{
 }
 
 // WrongChoice returns why Kafka rejects the value of a broker config, or an empty text. It does not quote the value.
-func WrongChoice(key, value string) string {
+// mayBeOld says that brokers may run Kafka 3.2 or older, which ignores the case of compression.type.
+func WrongChoice(key, value string, mayBeOld bool) string {
 	valid, hasChoices := choices[key]
 	if !hasChoices || strings.Contains(value, "${") { // only the broker knows the value of a config provider
 		return ""
 	}
 
 	items := []string{Trim(value)}
-	switch key {
-	case "log.cleanup.policy": // it may be empty
+	switch {
+	case key == "log.cleanup.policy": // it may be empty
 		items = slices.DeleteFunc(listItems(Trim(value)), func(item string) bool { return item == "" })
-	case "compression.type": // older brokers ignore its case
+	case key == "compression.type" && mayBeOld:
 		items[0] = strings.ToLower(items[0])
 	}
 

@@ -18,13 +18,24 @@ func TestChoicesThatKafkaRejects(t *testing.T) {
 		"log.cleanup.policy= delete , compact":     false,
 		"log.cleanup.policy=":                      false,
 		"log.cleanup.policy=${env:POLICY}":         false,
-		"compression.type=ZSTD":                    false,
+		"compression.type=zstd":                    false,
 		"log.message.timestamp.type=LogAppendTime": false,
 		"log.retention.ms=7":                       false,
 	} {
 		key, value, _ := strings.Cut(config, "=")
-		if got := WrongChoice(key, value); (got != "") != isRejected {
-			t.Errorf("%s: %q", config, got)
+		for _, mayBeOld := range []bool{false, true} {
+			if got := WrongChoice(key, value, mayBeOld); (got != "") != isRejected {
+				t.Errorf("%s, old brokers %v: %q", config, mayBeOld, got)
+			}
 		}
+	}
+}
+
+func TestOnlyOldBrokersIgnoreTheCaseOfACompression(t *testing.T) {
+	if got := WrongChoice("compression.type", "GZIP", true); got != "" {
+		t.Errorf("For old brokers: %q", got)
+	}
+	if got := WrongChoice("compression.type", "GZIP", false); !strings.Contains(got, "only these values: gzip") {
+		t.Errorf("For new brokers: %q", got)
 	}
 }

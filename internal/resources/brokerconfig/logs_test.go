@@ -5,6 +5,9 @@ package brokerconfig_test
 import (
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
@@ -85,4 +88,34 @@ func TestResetOfAThreadCountBesideASecretIsCheckedWithoutARequest(t *testing.T) 
 		h.Plan(r, reset).Diagnostics.One(t).Expect(t, "Kafka would reject", "from 16 to any of 8 to 32")
 	}
 	h.ExpectNoWrites()
+}
+
+func TestCompressionInUpperCaseBesideASecret(t *testing.T) {
+	config := declare(acctest.Broker(0), configs{"compression.type": "GZIP"}).With("sensitive_config", configs{pluginSecret: topSecret})
+	plan := func(b *fakeBroker) acctest.Diagnostics {
+		b.Provider["plan_validation"] = "error"
+		return b.Plan(b.Resource(typeName), config).Diagnostics
+	}
+
+	t.Run("KRaft rejects it", func(t *testing.T) {
+		b := startFakeBroker(t, kversion.Stable())
+		b.cluster.ControlKey(int16(kmsg.ApiVersions), func(request kmsg.Request) (kmsg.Response, error, bool) {
+			b.cluster.KeepControl()
+			response := &kmsg.ApiVersionsResponse{
+				Version:           request.GetVersion(),
+				FinalizedFeatures: []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "metadata.version", MaxVersionLevel: 7}},
+			}
+			kversion.Stable().EachMaxKeyVersion(func(key, newest int16) {
+				response.ApiKeys = append(response.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
+			})
+			return response, nil, true
+		})
+
+		plan(b).One(t).Expect(t, "Kafka would reject", "only these values: gzip")
+		b.expectStored(t, acctest.Broker(0), configs{}) // this broker would store a validation
+	})
+
+	t.Run("old brokers take it", func(t *testing.T) {
+		plan(startFakeBrokers(t, []configs{{"log.retention.ms": "-1"}}, kversion.V3_2_0(), kmsg.DescribeQuorum)).NoErrors(t)
+	})
 }

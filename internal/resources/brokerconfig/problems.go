@@ -17,10 +17,11 @@ import (
 func (r rules) Problems(ctx context.Context, planned configs.Planned) []configset.Problem {
 	brokers, _ := r.describe(ctx, planned.Entity) // Inspect reports the error
 	concerned := brokers.concernedBy(planned)
+	mayBeOld := r.Run.Kafka.Abilities().HasZooKeeper // with KRaft, only Kafka 3.3 and later get this check
 
 	problems := r.tooLargeSteps(planned, concerned)
 	for _, key := range slices.Sorted(maps.Keys(planned.Change.Set)) {
-		for _, reason := range []string{misplaced(planned, key, concerned), configset.WrongChoice(key, planned.Change.Set[key])} {
+		for _, reason := range []string{misplaced(planned, key, concerned), configset.WrongChoice(key, planned.Change.Set[key], mayBeOld)} {
 			if reason != "" {
 				problems = append(problems, configset.Problem{Key: key, Reason: reason, Certain: true})
 			}
