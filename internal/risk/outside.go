@@ -99,7 +99,8 @@ func (l Loss) howToKeep(ifReset string) string {
 		}
 	}
 
-	sentences = append(sentences, "To keep the records, declare the present value for only this instance of its resource.")
+	// This is a condition and no promise, because the present value may be left from a purge, such as "delete" on a compacted topic.
+	sentences = append(sentences, "If the present value must stay, declare it for only this instance of its resource.")
 	if slices.ContainsFunc(values, func(v keptValue) bool { return v.isReset }) {
 		sentences = append(sentences, ifReset+`If you destroy a config resource, first apply on_destroy = "keep" to it. `+
 			"If you only renamed it, add a moved block.")

@@ -19,7 +19,7 @@ func resetCases() cases {
 	orders := func(configs string) given { return given{topic("orders", configs, records(10, day))} }
 	reset := func(keys string) Change { return setTopic("orders", keys) }
 	stops := func(texts ...string) want {
-		return want{harm("overwrite:orders", append(texts, `topic "orders"`, "declare the present value", `on_destroy = "keep"`)...)}
+		return want{harm("overwrite:orders", append(texts, `topic "orders"`, "If the present value must stay", `on_destroy = "keep"`)...)}
 	}
 	reported := setTopic("orders", "retention.ms")
 	reported.Reported = []string{"retention.ms"}

@@ -50,7 +50,7 @@ func TestRepairOfARescueNeedsItsEntry(t *testing.T) {
 				for range 2 {
 					stop := c.tf.Plan(r, block(tt.declared)).Diagnostics.Stop(t, overwriteOfOrders)
 					for key, value := range tt.byHand {
-						stop.Expect(t, undoesRescue, `"`+key+`" = "`+value+`"`, "declare the present value")
+						stop.Expect(t, undoesRescue, `"`+key+`" = "`+value+`"`, "If the present value must stay")
 					}
 				}
 
@@ -227,7 +227,7 @@ func TestApplyDoesNotStopACreateForAnOutsideValue(t *testing.T) {
 }
 
 func TestErrorAboutLostRecordsSaysWhereThePresentValueComesFrom(t *testing.T) {
-	const hour, lost, remedy = "3600000", "data_loss:orders", "To keep the records, declare the present value"
+	const hour, lost, remedy = "3600000", "data_loss:orders", "If the present value must stay, declare it for only this instance"
 
 	c, r := configWrite{resource: typeName, from: declare(orders, retention(hour))}.start(t)
 	c.setOutside(retention(thirtyDays))

@@ -39,7 +39,7 @@ func TestResetThatShortensARetentionNeedsItsEntry(t *testing.T) {
 			}
 			c.produce()
 
-			c.tf.Plan(r, tt.to).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, shortened, tt.says, "declare the present value", `on_destroy = "keep"`)
+			c.tf.Plan(r, tt.to).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, shortened, tt.says, "If the present value must stay", `on_destroy = "keep"`)
 			plan := c.tf.Accepting(overwriteOfOrders).Plan(r, tt.to)
 			plan.Diagnostics.Warning(t, shortened).Expect(t, "Accepted by accept_risks: "+overwriteOfOrders)
 
