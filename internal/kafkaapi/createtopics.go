@@ -40,13 +40,21 @@ type NewTopic struct {
 // is lost and a topic as requested exists afterwards, that is a success. After the context ends, a
 // request in progress gets some seconds more, because a caller that does not know the result loses the
 // topic.
-func (c *Client) CreateTopic(ctx context.Context, t NewTopic) error {
+//
+// inherited are the configs that the response showed as not set on the topic. There are none if it was lost or has no
+// configs, as before Kafka 2.4 and for a principal that may not describe them.
+func (c *Client) CreateTopic(ctx context.Context, t NewTopic) (inherited []string, _ error) {
 	if ctx.Err() == nil {
 		var cancel context.CancelFunc
 		ctx, cancel = withGrace(ctx, creationGrace)
 		defer cancel()
 	}
-	return c.create(ctx, creation{NewTopic: t, created: new(atomic.Bool)})
+
+	request := creation{NewTopic: t, created: new(atomic.Bool), inherited: new([]string)}
+	if err := c.create(ctx, request); err != nil {
+		return nil, err
+	}
+	return *request.inherited, nil
 }
 
 // creationGrace is how long a creation may continue after its context has ended.
@@ -102,6 +110,8 @@ type creation struct {
 	complete *NewTopic
 	// created is set once the topic exists. The request then only waits until all brokers know it.
 	created *atomic.Bool
+	// inherited gets the result of CreateTopic, before created is set.
+	inherited *[]string
 }
 
 func (t creation) validateOnly() bool { return t.complete != nil }
@@ -207,13 +217,28 @@ func creationError(t creation, _ int, response *sarama.CreateTopicsResponse) err
 	}
 	err := outcome(opCreateTopics, Topic(t.Name), ok, orZero(found).Err, orZero(found).ErrMsg, slices.Collect(maps.Keys(t.Configs))...)
 	// Brokers return the numbers and configs since Kafka 2.4 (KIP-525).
-	if r := response.TopicResults[t.Name]; err == nil && t.complete != nil && r != nil {
+	switch r := response.TopicResults[t.Name]; {
+	case err != nil || r == nil:
+	case t.validateOnly():
 		t.complete.Partitions, t.complete.ReplicationFactor, t.complete.Configs = r.NumPartitions, r.ReplicationFactor, make(map[string]string, len(r.Configs))
 		for name, config := range r.Configs {
 			t.complete.Configs[name] = transport.TextOf(config.Value)
 		}
+	default:
+		*t.inherited = inheritedKeys(r.Configs)
 	}
 	return err
+}
+
+// inheritedKeys returns the configs whose value comes from a broker or is the default. An unknown source says nothing.
+func inheritedKeys(configs map[string]*sarama.CreatableTopicConfigs) (keys []string) {
+	sources := []Source{SourceDynamicBroker, SourceDynamicDefaultBroker, SourceStaticBroker, SourceDefault}
+	for name, config := range configs {
+		if slices.Contains(sources, Source(config.ConfigSource)) && !config.IsSensitive {
+			keys = append(keys, name)
+		}
+	}
+	return keys
 }
 
 // notCreated returns the topics that do not exist yet. One that exists with other settings was created

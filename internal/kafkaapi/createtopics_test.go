@@ -55,7 +55,7 @@ func TestValidateTopicCreatesNothing(t *testing.T) {
 		t.Errorf("a malformed name gives %v", errs[3])
 	}
 	// When this later topic exists, an earlier one would also exist.
-	if err := client.CreateTopic(ctx, NewTopic{Name: fresh + "-real"}); err != nil {
+	if _, err := client.CreateTopic(ctx, NewTopic{Name: fresh + "-real"}); err != nil {
 		t.Fatal(err)
 	}
 	waitTopics(ctx, t, client, []string{fresh + "-real"})
@@ -77,7 +77,7 @@ func TestCreateTopicFollowsTheController(t *testing.T) {
 		return response, nil, true
 	})
 
-	if err := client.CreateTopic(testContext(t), NewTopic{Name: "new"}); err != nil {
+	if _, err := client.CreateTopic(testContext(t), NewTopic{Name: "new"}); err != nil {
 		t.Error(err)
 	}
 	if len(nodes) != 1 || nodes[0] != 2 {
@@ -106,7 +106,7 @@ func TestOldBrokersGetCountsForNewTopics(t *testing.T) {
 		return response, nil, true
 	})
 
-	err := client.CreateTopic(testContext(t), NewTopic{Name: "new"})
+	_, err := client.CreateTopic(testContext(t), NewTopic{Name: "new"})
 
 	if err != nil || !slices.Equal(counts, [][2]int{{4, 2}}) {
 		t.Errorf("got %v with counts %v", err, counts)
@@ -125,7 +125,7 @@ func TestCreateTopicWithCountsAssignmentAndConfigs(t *testing.T) {
 		{Name: counted, Partitions: 3, ReplicationFactor: 2, Configs: map[string]string{"retention.ms": "1000"}},
 		{Name: assigned, Assignment: assignment},
 	} {
-		if err := client.CreateTopic(ctx, topic); err != nil {
+		if _, err := client.CreateTopic(ctx, topic); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -244,7 +244,7 @@ func TestRejectedTopicDoesNotStopOthers(t *testing.T) {
 	client, _ := sharedClient(t)
 	name := testbed.UniqueName(t)
 	one := func(name string, factor int16) creation {
-		return creation{NewTopic: NewTopic{Name: name, Partitions: 1, ReplicationFactor: factor}, created: new(atomic.Bool)}
+		return creation{NewTopic: NewTopic{Name: name, Partitions: 1, ReplicationFactor: factor}, created: new(atomic.Bool), inherited: new([]string)}
 	}
 	errs := client.sendCreations(testContext(t), []creation{one(name, 1), one(name+"-rejected", 99), one(name+"-other", 1)})
 	if errs[0] != nil || errs[1] == nil || errs[2] != nil {

@@ -159,7 +159,8 @@ func TestCancellationEndsACallAtOnce(t *testing.T) {
 		}},
 		"DescribeTopics": {keyMetadata, func(ctx context.Context) error { return client.DescribeTopics(ctx, []string{topic})[0].Err }},
 		"CreateTopics": {keyCreateTopics, func(ctx context.Context) error {
-			return client.CreateTopic(ctx, NewTopic{Name: topic})
+			_, err := client.CreateTopic(ctx, NewTopic{Name: topic})
+			return err
 		}},
 		"Cluster": {keyDescribeCluster, func(ctx context.Context) error {
 			fresh := NewClient(Options{BootstrapServers: recorder.BootstrapServers()})

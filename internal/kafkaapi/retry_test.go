@@ -279,7 +279,7 @@ func TestWriteThatTimedOutAndWasMadeIsNoFailure(t *testing.T) {
 		a.(*kmsg.AlterPartitionAssignmentsResponse).Topics[0].Partitions[0].ErrorCode = kerr.RequestTimedOut.Code
 	}))
 
-	if err := client.CreateTopic(ctx, NewTopic{Name: created}); err != nil {
+	if _, err := client.CreateTopic(ctx, NewTopic{Name: created}); err != nil {
 		t.Errorf("create a topic: %v", err)
 	}
 	if rejected := reassignOne(ctx, client, resting, map[int32][]int32{0: nil}); len(rejected) > 0 {
@@ -348,7 +348,7 @@ func TestTopicIsCreatedOnceIfTheResponseIsLost(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			topic := testbed.UniqueName(t)
 			recorder.Next(keyCreateTopics, verdict)
-			if err := client.CreateTopic(ctx, NewTopic{Name: topic}); err != nil {
+			if _, err := client.CreateTopic(ctx, NewTopic{Name: topic}); err != nil {
 				t.Fatal(err)
 			}
 			waitTopics(ctx, t, client, []string{topic})

@@ -154,7 +154,7 @@ func TestNoOtherRequestIsAFrame(t *testing.T) {
 func TestBrokersGetAShorterTimeout(t *testing.T) {
 	client, cluster, recorder := recordedClient(t, 40*time.Second)
 	ctx, topic := testContext(t), testbed.UniqueName(t)
-	created := client.CreateTopic(ctx, NewTopic{Name: topic, Assignment: [][]int32{{int32(cluster.Brokers()[0].ID)}}})
+	_, created := client.CreateTopic(ctx, NewTopic{Name: topic, Assignment: [][]int32{{int32(cluster.Brokers()[0].ID)}}})
 	_, elected := client.ElectPreferredLeaders(ctx, TopicPartitions{topic: {0}})
 	added := client.AddPartitions(ctx, NewPartitions{Topic: topic, Count: 2}, false)
 	if err := errors.Join(created, elected, added, client.DeleteTopic(ctx, topic, "")); err != nil {

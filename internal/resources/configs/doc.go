@@ -18,7 +18,7 @@
 //	wait.go           waits until all live brokers report it
 //	ignorechanges.go  keeps an apply to its plan if the configuration has ignore_changes
 //	throttles.go      declared lists of throttled replicas, to which reassignments add entries
-//	platforms.go      configs that a platform adds, drops or reports as its default
+//	platforms.go      configs that a platform adds, drops or reports as its default, and those that a deleted topic has left
 //	state.go          reads the configs into state, and has the private state
 //	lastvalues.go     the values that a resource last wrote, which tell its own from those from outside Terraform
 //	stored.go         warns in a refresh about stored values that keep a broker from starting

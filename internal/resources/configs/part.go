@@ -40,8 +40,11 @@ type Request struct {
 	Creates bool
 	// Replaces: the request is the second plan of a replacement. The first one had the state.
 	Replaces bool
-	// NewTopic: the resource has just created the topic with the declared configs. Any others are from the platform.
+	// NewTopic: the resource has just created the topic with the declared configs. Any others are from the platform,
+	// or from a deleted topic.
 	NewTopic bool
+	// Inherited are the keys that the response to the creation of a NewTopic showed as inherited.
+	Inherited []string
 	// RemovesThrottle: in a refresh, the resource shows the entries that a reassignment has added as reassignment_pending.
 	RemovesThrottle bool
 	// Config has the values of the configuration, the only ones with those of write-only attributes.

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -20,7 +22,9 @@ import (
 // are none. It resets nothing, because the plan could not show the configs that the platform has added.
 func (o *operation) newTopicChange(current []kafkaapi.Config) configset.Change {
 	desired := o.Config.desired()
-	o.remembered.Added = o.noteAdded(o.Entity, current, desired.Keys())
+	added, warnings := o.noteAdded(o.Request, current, desired.Keys())
+	o.diags.Append(warnings...)
+	o.remembered.Added = added
 	o.remembered.ShownAsDefault = shownAsDefault(o.Entity, current, desired.Values())
 
 	own, _ := ownConfigs(o.Entity, current, o.remembered.ShownAsDefault...)
@@ -36,15 +40,42 @@ func (o *operation) newTopicChange(current []kafkaapi.Config) configset.Change {
 	return change
 }
 
-// noteAdded returns the keys that the platform has set on a new topic, and records them for addedTo.
-func (p *Part) noteAdded(topic kafkaapi.Entity, current []kafkaapi.Config, declared []string) []string {
-	own, _ := ownConfigs(topic, current)
-	added := without(slices.Sorted(maps.Keys(own)), declared)
-	p.Run.MarkAdded(runstate.ConfigsKey(topic), added)
-	return added
+// noteAdded returns the keys that the platform has set on a new topic, and warns of those that a deleted topic has left.
+// It records both for addedTo, because a reset of either can fail.
+func (p *Part) noteAdded(r Request, current []kafkaapi.Config, declared []string) ([]string, diag.Diagnostics) {
+	own, _ := ownConfigs(r.Entity, current)
+	undeclared := without(slices.Sorted(maps.Keys(own)), declared)
+	leftOver := slices.DeleteFunc(slices.Clone(undeclared), func(key string) bool { return !p.isLeftOver(r, key) })
+
+	p.Run.MarkAdded(runstate.ConfigsKey(r.Entity), undeclared)
+	return without(undeclared, leftOver), warnLeftOver(r.Entity, leftOver, own)
 }
 
-// addedTo returns the keys that the platform has set on a topic that another resource of this apply has created.
+// isLeftOver reports whether an undeclared config of a new topic is a retention or a cleanup policy of a deleted one.
+// Since Kafka 3.8, a KRaft broker that restarts before its next snapshot can keep those under the topic's name. The
+// controller does not have them, whereas it has a config that a gateway adds to the request.
+func (p *Part) isLeftOver(r Request, key string) bool {
+	cluster := p.Run.Kafka.Abilities()
+	hasKRaft := cluster.RejectsLikeKafka && !cluster.HasZooKeeper
+	return hasKRaft && slices.Contains(r.Inherited, key) && slices.Contains(risk.RetentionKeys(), key) && !p.patterns(r.Plan).Match(key)
+}
+
+func warnLeftOver(topic kafkaapi.Entity, keys []string, own map[string]configset.Entry) diag.Diagnostics {
+	if len(keys) == 0 {
+		return nil
+	}
+
+	var lines []string
+	for _, key := range keys {
+		lines = append(lines, entryLine(own[key]))
+	}
+	return diag.Diagnostics{diag.NewWarningDiagnostic(fmt.Sprintf("New %s may have configs of a deleted topic", topic),
+		"Kafka created the topic without these configs, but a broker has them:\n\n"+strings.Join(lines, "\n")+"\n\n"+
+			"After a restart, a broker can keep the configs of a deleted topic under its name. They can delete records, and a reset does not remove them. "+
+			"Before clients write to the topic, declare the values that you want for only this instance, and apply.")}
+}
+
+// addedTo returns the keys that came with a topic that another resource of this apply has created.
 func (p *Part) addedTo(topic kafkaapi.Entity) []string {
 	return p.Run.Managed(runstate.ConfigsKey(topic)).AddedKeys
 }

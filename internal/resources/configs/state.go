@@ -30,7 +30,8 @@ func (p *Part) Refresh(ctx context.Context, r Request) (*Values, diag.Diagnostic
 	}
 	found, warnings := p.Rules.Describe(ctx, r.Entity, hiddenKeys(r.State))
 	if r.NewTopic {
-		remembered.Added = p.noteAdded(r.Entity, found.Configs, nil)
+		added, leftOver := p.noteAdded(r, found.Configs, nil)
+		remembered.Added, warnings = added, append(warnings, leftOver...)
 	}
 	unmanaged, err := p.unmanaged(ctx, r.Entity, r.State, remembered)
 	if found.Err != nil {

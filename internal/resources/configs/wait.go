@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -36,6 +37,8 @@ const (
 type notShownError struct {
 	broker int32
 	wrong  []string
+	// hasReset: the broker still shows a config that the write has reset.
+	hasReset bool
 }
 
 func (e *notShownError) Error() string {
@@ -82,6 +85,7 @@ func (o *operation) awaitAllBrokers(ctx context.Context, change configset.Change
 // awaitShown waits until a broker shows the change. asDefault are the keys whose written value it shows as inherited.
 func (o *operation) awaitShown(ctx context.Context, broker int32, change configset.Change) (asDefault []string, err error) {
 	var wrong []string
+	var hasReset bool
 	missing, start := 0, time.Now()
 	opts := kafkaapi.DescribeConfigsOptions{At: &broker, Keys: change.Keys()}
 	waiting := fmt.Errorf("waiting for broker %d to show %s: %w", broker, o.Entity, context.DeadlineExceeded)
@@ -97,6 +101,7 @@ func (o *operation) awaitShown(ctx context.Context, broker int32, change configs
 			own, _ := ownConfigs(o.Entity, found.Configs, asDefault...)
 			addEmptyLists(own, change.Set)
 			wrong = configset.Verify(change, own, hiddenKeys(o.Config, o.State))
+			hasReset = slices.ContainsFunc(change.Delete, func(key string) bool { _, isSet := own[key]; return isSet })
 			return len(wrong) == 0 || waited >= showTime, nil
 		case isMissing(found.Err) && missing < patience:
 			missing++
@@ -113,7 +118,7 @@ func (o *operation) awaitShown(ctx context.Context, broker int32, change configs
 	case err != nil && !errors.Is(err, context.DeadlineExceeded):
 		return nil, err
 	case len(wrong) > 0:
-		return nil, &notShownError{broker, wrong}
+		return nil, &notShownError{broker, wrong, hasReset}
 	case err != nil:
 		return nil, waiting
 	default:

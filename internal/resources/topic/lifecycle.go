@@ -184,7 +184,7 @@ func (r *Resource) createTopic(
 	end, err := r.run.Begin(ctx, runstate.AssignmentKey(t.Name))
 	if err == nil {
 		defer end()
-		err = r.create(ctx, t)
+		request.Inherited, err = r.create(ctx, t)
 	}
 	if err != nil {
 		problem := r.rejection(ctx, t, former{}, fmt.Sprintf("Cannot create topic %q", t.Name), err, false)
@@ -237,10 +237,10 @@ func readAgain(ctx context.Context, read func() bool) {
 	})
 }
 
-func (r *Resource) create(ctx context.Context, t declaredTopic) error {
+func (r *Resource) create(ctx context.Context, t declaredTopic) (inherited []string, _ error) {
 	end, err := r.run.Begin(ctx, claimOf(t.Name)) // see Run.HasCreated
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer end()
 
@@ -251,12 +251,13 @@ func (r *Resource) create(ctx context.Context, t declaredTopic) error {
 			return err
 		}
 		planned.Configs, _ = t.Configs.Declared()
-		return r.run.Kafka.CreateTopic(ctx, planned)
+		inherited, err = r.run.Kafka.CreateTopic(ctx, planned)
+		return err
 	})
 	if err == nil {
 		r.run.MarkWritten(claimOf(t.Name))
 	}
-	return err
+	return inherited, err
 }
 
 // planUpdate returns the planned replicas and configs of a topic that is in state.
