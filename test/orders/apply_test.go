@@ -92,7 +92,9 @@ func newRun(t *testing.T, s *scenario) *run {
 		if !res.isCreate() {
 			r.cluster.show(res.entity, difference(res.from, res.imported), allBrokers)
 			r.tf.Walk().Import(res.state, cmp.Or(res.entity.Name, "default")).NoErrors(t)
-			r.cluster.show(res.entity, difference(res.imported, res.from), allBrokers)
+			r.cluster.show(res.entity, difference(res.imported, res.stored), allBrokers)
+			r.tf.Walk().Refresh(res.state).NoErrors(t)
+			r.cluster.show(res.entity, difference(res.stored, res.from), allBrokers)
 			planning().Refresh(res.state).NoErrors(t)
 		}
 	}

@@ -60,9 +60,19 @@ func (r *resource) outside(from, to world) values {
 	replaced := maps.Clone(from[r.entity])
 	maps.DeleteFunc(replaced, func(c *config, present string) bool {
 		isWritten := r.to[c] != "" && to[r.entity][c] == r.to[c]
-		return !isWritten || r.imported[c] != "" && !keepsMore(c, present, r.imported[c])
+		return !isWritten || r.last(c) != "" && !keepsMore(c, present, r.last(c))
 	})
 	return replaced
+}
+
+// last returns the value that counts as the resource's own: the imported one, or a stored cut that has ended since.
+func (r *resource) last(c *config) string {
+	imported, stored, present := r.imported[c], r.stored[c], r.from[c]
+	wasCut := imported != "" && stored != "" && keepsMore(c, imported, stored)
+	if wasCut && (present == "" || keepsMore(c, present, stored)) {
+		return stored
+	}
+	return imported
 }
 
 func keepsMore(c *config, value, than string) bool {

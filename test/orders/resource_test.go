@@ -29,6 +29,8 @@ type resource struct {
 	from, to values
 	// imported has the configs with which the state began. They differ from from if an operator has changed them since.
 	imported values
+	// stored has the configs that a refresh has stored between those two.
+	stored values
 	// moves has the declared replicas of each partition of the topic, which may be the present ones.
 	moves moves
 	// goal is the configuration of a balance.
@@ -65,7 +67,7 @@ func (r *resource) String() string {
 	case r.to == nil:
 		return fmt.Sprintf("destroy of %s with %v", r.entity, r.from)
 	default:
-		return fmt.Sprintf("update of %s from %v (imported: %v) to %v", r.entity, r.from, r.imported, r.to)
+		return fmt.Sprintf("update of %s from %v (imported: %v, stored: %v) to %v", r.entity, r.from, r.imported, r.stored, r.to)
 	}
 }
 

@@ -98,6 +98,9 @@ func newScenario(seed uint64) *scenario {
 		if res.imported = res.from; res.from != nil && s.oneIn(2) {
 			res.imported = s.changed(res.from)
 		}
+		if res.stored = res.imported; res.from != nil && s.oneIn(2) {
+			res.stored = s.changed(res.imported)
+		}
 	}
 	return s
 }

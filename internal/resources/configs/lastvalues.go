@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -19,6 +20,24 @@ func (p private) lastValues(state configset.State) map[string]*string {
 		}
 	}
 	maps.Copy(last, p.Last)
+	return last
+}
+
+// lastAfterRefresh returns the last values after a refresh from one state to the next. A cut from outside Terraform
+// that the user has declared needs no write, so it would never be the last value. It becomes that when a refresh finds
+// it raised or removed, because that may be a rescue.
+func (p private) lastAfterRefresh(entity kafkaapi.Entity, prior, next configset.State) map[string]*string {
+	last, before, after := p.lastValues(prior), prior.Values(), next.Values()
+	for _, topicKey := range risk.RetentionKeys() {
+		key := keyAt(entity, topicKey)
+		was, wasSet := before[key]
+		is, isSet := after[key]
+
+		wasCut := wasSet && last[key] != nil && risk.KeepsMore(topicKey, *last[key], was)
+		if wasCut && (!isSet || risk.KeepsMore(topicKey, is, was)) {
+			last[key] = &was
+		}
+	}
 	return last
 }
 

@@ -80,7 +80,7 @@ func (p *Part) refreshed(
 	if remembered.Imported {
 		p.Run.MarkImported(claimed(r.Entity), p.Type)
 	} else {
-		noted.noteLast(remembered.lastValues(prior), next, unmanaged)
+		noted.noteLast(remembered.lastAfterRefresh(r.Entity, prior, next), next, unmanaged)
 	}
 	return v, append(diags, noted.write(ctx, r.Remember, next)...)
 }

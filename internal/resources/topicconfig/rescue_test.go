@@ -89,6 +89,89 @@ func TestDeclaredRescueStaysProtectedUntilItIsWritten(t *testing.T) {
 	}
 }
 
+func TestRescueAfterADeclaredCutNeedsItsEntry(t *testing.T) {
+	const fourteenDays = "1209600000"
+	size := func(bytes string) configs { return configs{"retention.bytes": bytes} }
+	policy := func(items string) configs { return configs{"cleanup.policy": items} }
+
+	for name, tt := range map[string]struct {
+		written, cut configs
+		// byHand has the later changes. A refresh stores each of them.
+		byHand []configs
+	}{
+		"below the written value": {retention(thirtyDays), retention(threeDays), []configs{retention(fourteenDays)}},
+		"to the written value":    {retention(thirtyDays), retention(threeDays), []configs{retention(thirtyDays)}},
+		"after a removal":         {retention(thirtyDays), retention(threeDays), []configs{retention(""), retention(fourteenDays)}},
+		"after a purge":           {retention(thirtyDays), retention(threeDays), []configs{retention("1000"), retention(fourteenDays)}},
+		"lowered again":           {retention("-1"), retention(threeDays), []configs{retention(thirtyDays), retention(fourteenDays)}},
+		"a size":                  {size("-1"), size("5000000"), []configs{size("9000000")}},
+		"a policy":                {policy("compact"), policy("compact,delete"), []configs{policy("compact")}},
+	} {
+		for resource, block := range blocks {
+			t.Run(resource+"/"+name, func(t *testing.T) {
+				c, r := rescued(t, resource, tt.written, tt.cut)
+				c.tf.Empty(r, block(tt.cut))
+				for _, change := range tt.byHand {
+					c.setOutside(change)
+					c.tf.Walk().Refresh(r).None(t)
+				}
+
+				c.tf.Plan(r, block(tt.cut)).Diagnostics.Stop(t, overwriteOfOrders).Expect(t, undoesRescue)
+				c.tf.Accepting(overwriteOfOrders).Apply(r, block(tt.cut)).NoErrors(t)
+				c.expectWrites(1)
+				expectNoNote(t, r)
+			})
+		}
+	}
+}
+
+func TestRescueAfterADeclaredCutStopsThePlanAndNotTheApply(t *testing.T) {
+	start := func(t *testing.T) (*fakeCluster, *acctest.Resource) {
+		t.Helper()
+		c, r := rescued(t, typeName, retention(thirtyDays), retention(threeDays))
+		c.tf.Empty(r, declare(orders, retention(threeDays)))
+		return c, r
+	}
+
+	t.Run("a rescue after the plan", func(t *testing.T) {
+		c, r := start(t)
+		plan := c.tf.Plan(r, declare(orders, retention(twoDays)))
+		c.setOutside(retention(sevenDays))
+		c.tf.ApplyPlan(plan).NoErrors(t)
+	})
+
+	t.Run("an unknown value", func(t *testing.T) {
+		c, r := start(t)
+		c.setOutside(retention(sevenDays))
+		unknown := declare(orders, values{"retention.ms": acctest.Unknown})
+		c.tf.Plan(r, unknown).Diagnostics.Stop(t, "data_loss:orders").Expect(t, "outside Terraform")
+
+		tf := c.tf.Accepting("data_loss:orders")
+		tf.ApplyWalk().Apply(tf.Plan(r, unknown), declare(orders, retention(threeDays))).NoErrors(t)
+	})
+}
+
+func TestStoredPurgeThatWasEndedByHand(t *testing.T) {
+	c, r := rescued(t, typeName, retention(sevenDays), retention("1000"))
+	c.tf.Walk().Refresh(r).None(t)
+	c.setOutside(retention(sevenDays))
+	c.tf.Empty(r, declare(orders, retention(sevenDays)))
+
+	// The provider cannot tell it from a rescue after a declared cut.
+	c.tf.Plan(r, declare(orders, retention(threeDays))).Diagnostics.Stop(t, overwriteOfOrders)
+
+	c.tf.Apply(r, declare(orders, retention(thirtyDays))).None(t)
+	c.tf.Apply(r, declare(orders, retention(threeDays))).None(t)
+}
+
+func TestDeclaredCutAloneNeedsNoEntry(t *testing.T) {
+	c, r := rescued(t, typeName, retention(thirtyDays), retention(sevenDays))
+	for range 2 {
+		c.tf.Empty(r, declare(orders, retention(sevenDays)))
+	}
+	c.tf.Apply(r, declare(orders, retention(threeDays))).None(t)
+}
+
 func TestNoteEndsIfTheTopicHasItsValueAgain(t *testing.T) {
 	c, r := rescued(t, typeName, retention(sevenDays), retention(thirtyDays))
 	c.tf.Walk().Refresh(r).None(t)
