@@ -5,6 +5,8 @@ package topicconfig_test
 import (
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
@@ -70,6 +72,8 @@ func TestRepairOfAPurgeRestoresAnOddRetention(t *testing.T) {
 	odd := declare(orders, retention("31536000"))
 	c, r := configWrite{resource: typeName, outside: retention("31536000"), from: odd}.start(t)
 
+	c.setOutside(retention("60000"))
+	c.tf.Walk().Refresh(r).None(t)
 	c.setOutside(retention("1000"))
 	c.tf.Plan(r, declare(orders, retention("604800"))).Diagnostics.Stop(t, slipOfOrders)
 	c.tf.Apply(r, odd).None(t)
@@ -104,4 +108,36 @@ func TestCreateAfterADestroyOnlyWarnsOfASlip(t *testing.T) {
 			tf.Empty(r, slip)
 		})
 	}
+}
+
+// A stop of an update leaves the topic with the configs that it has.
+func TestUpdateAfterADestroyStopsForASlip(t *testing.T) {
+	c, r := configWrite{resource: typeName, from: declare(orders, retention(twoDays))}.start(t)
+	former := r.Copy()
+	destroy := c.tf.Plan(former, nil)
+	update := c.tf.Plan(r, declare(orders, values{"retention.ms": acctest.Unknown}))
+
+	applying := c.tf.ApplyWalk()
+	applying.Apply(destroy, nil).NoErrors(t)
+	c.expectWrites(1)
+
+	applying.Apply(update, declare(orders, retention("7"))).Stop(t, slipOfOrders).Expect(t, wrongUnit)
+	c.expectWrites(1)
+}
+
+// The topic still has its configs, so a stop leaves nothing bare.
+func TestCreateAfterAFailedDestroyStopsForASlip(t *testing.T) {
+	c, former := configWrite{resource: typeName, from: declare(orders, configs{"segment.ms": twoDays})}.start(t)
+	block := func(ms any) values { return declare(orders, values{"segment.ms": twoDays, "retention.ms": ms}) }
+	destroy := c.tf.Plan(former, nil)
+	create := c.tf.Plan(c.tf.Resource(typeName), block(acctest.Unknown))
+
+	applying := c.tf.ApplyWalk()
+	c.refusal.Store(kerr.PolicyViolation)
+	applying.Apply(destroy, nil).One(t).Expect(t, "Cannot destroy")
+	c.refusal.Store(nil)
+	c.writes.Store(0)
+
+	applying.Apply(create, block("7")).Stop(t, slipOfOrders).Expect(t, wrongUnit)
+	c.expectWrites(0)
 }
