@@ -54,6 +54,14 @@ func (p platform) runsMakeTest() bool {
 	return p.name == "3.9.2, ZooKeeper" || p.name == "3.7.2, KRaft"
 }
 
+// runs reports whether a case is for the platform. Kafka 3.4.1 has only the cases that name it.
+func (p platform) runs(c testCase) bool {
+	if c.version != "" {
+		return c.version == p.options.Version
+	}
+	return p.options.Version != "3.4.1"
+}
+
 var platforms = []platform{
 	{"4.4.0, separate controller", testbed.Options{Version: "4.4.0", SeparateControllers: true}, nil, "INVALID_CONFIG"},
 	{"4.0.0", testbed.Options{Version: "4.0.0"}, nil, "INVALID_CONFIG"},
@@ -61,6 +69,7 @@ var platforms = []platform{
 	{"3.9.2, ZooKeeper", testbed.Options{Version: "3.9.2", Mode: testbed.ZooKeeper}, []*api{registered}, "INVALID_CONFIG"},
 	{"3.7.2, KRaft", testbed.Options{Version: "3.7.2"}, []*api{registered}, "INVALID_CONFIG"},
 	{"3.6.2, ZooKeeper", testbed.Options{Version: "3.6.2", Mode: testbed.ZooKeeper}, []*api{registered}, "INVALID_CONFIG"},
+	{"3.4.1, ZooKeeper", testbed.Options{Version: "3.4.1", Mode: testbed.ZooKeeper, Brokers: 1}, []*api{registered}, "INVALID_CONFIG"},
 	{"3.0.2, KRaft", testbed.Options{Version: "3.0.2", Brokers: 2}, []*api{registered}, ""},
 	{"2.4.1, ZooKeeper", testbed.Options{Version: "2.4.1", Mode: testbed.ZooKeeper}, []*api{keyTypes, registered}, "INVALID_REQUEST"},
 	{"2.2.2, ZooKeeper", testbed.Options{Version: "2.2.2", Mode: testbed.ZooKeeper}, everything, "INVALID_REQUEST"},
@@ -92,6 +101,7 @@ var suites = []struct {
 }{
 	{name: "plans", cases: planCases},
 	{name: "plans without rights", cases: standInCases},
+	{name: "SCRAM users", cases: userCases},
 	{name: "kafka_topic_config", cases: topicCases, needsValidation: true, repeatsMakeTest: true},
 	{name: "replica moves", cases: moveCases, needsValidation: true, repeatsMakeTest: true},
 	{name: "unhealthy replicas", cases: unhealthyCases, needsValidation: true},
@@ -137,7 +147,7 @@ func runPlatform(t *testing.T, p platform, results *table) {
 			continue
 		}
 		for _, c := range suite.cases {
-			if !c.core && !all() || c.version != "" && c.version != p.options.Version {
+			if !c.core && !all() || !p.runs(c) {
 				continue
 			}
 			t.Run(suite.name+"/"+c.name, func(t *testing.T) {
