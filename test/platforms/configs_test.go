@@ -8,8 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
 // The timeout of the update is 24 hours. If the provider waited for it, the interrupt would end the apply.
@@ -111,6 +114,27 @@ func TestAddedConfigStays(t *testing.T) {
 			h.ExpectConfigs(acctest.Topic(h.topic), configs{c.key: c.value})
 		})
 	}
+}
+
+// gateway gives each new topic a retention, and passes everything else on.
+type gateway struct{ retention string }
+
+func (g gateway) Imitate(e *testbed.Exchange) {
+	if request, ok := e.Request.(*kmsg.CreateTopicsRequest); ok {
+		request.Topics[0].Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "retention.ms", Value: &g.retention}}
+	}
+}
+
+// Behind a gateway, the cluster looks like Apache Kafka. The response to the create shows the retention as set.
+func TestRetentionThatAGatewayAddsStays(t *testing.T) {
+	const year = "31536000000"
+	h := newHarness(t, platformprofile.Profile{})
+	h.Requests.Imitate(gateway{retention: year})
+
+	r, config := h.Resource("kafka_topic"), h.declare(configs{})
+	h.Apply(r, config).None(t)
+	h.Empty(r, config)
+	h.ExpectConfigs(acctest.Topic(h.topic), configs{"retention.ms": year})
 }
 
 func TestLockedConfigHasARemedy(t *testing.T) {

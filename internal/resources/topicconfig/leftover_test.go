@@ -49,10 +49,13 @@ func (s surprise) start(t *testing.T) *acctest.Terraform {
 		for key, value := range s.has {
 			set[key] = &value
 		}
-		var failed error
-		fake.SleepControl(func() { _, failed = kadm.NewClient(client).CreateTopic(t.Context(), 1, 3, set, orders) })
+		var isNew bool
+		fake.SleepControl(func() {
+			_, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 3, set, orders)
+			isNew = err == nil
+		})
 		switch {
-		case failed != nil:
+		case !isNew:
 			return nil, nil, false
 		case s.isLost:
 			return nil, kerr.NetworkException, true
