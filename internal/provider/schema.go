@@ -101,8 +101,8 @@ func (p *kafkaProvider) Schema(_ context.Context, _ provider.SchemaRequest, resp
 				Validators:  []validator.Set{setvalidator.ValueStringsAre(riskValidator)},
 				MarkdownDescription: "Risks that also stop a change if the provider cannot check them, for example because a permission is missing. " +
 					"Add `outage` and `lockout` to be stricter than the default. The other names, `data_loss`, `unread_data_loss`, `key_order`, " +
-					"`overwrite` and `exposure`, are valid and change nothing. A risk that was found always stops, and so does a change " +
-					"that may delete records or add partitions and cannot be checked. " +
+					"`overwrite` and `exposure`, are valid and change nothing. A risk that was found always stops, and so do most changes " +
+					"that may delete records or add partitions and cannot be checked. Some checks give only a note, even with this attribute. " +
 					"While `fail_on_risks` itself is unknown, it counts as all risks. Default: none. " +
 					"Environment variable: `KAFKA_FAIL_ON_RISKS`, separated by commas or line breaks.",
 			},
