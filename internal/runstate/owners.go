@@ -28,7 +28,7 @@ func (r *Run) change(key Key, change func(m *Managed)) {
 		if r.Command.spansPlans {
 			*m = Managed{
 				IsWritten: m.IsWritten, IsReset: m.IsReset, IsReleased: m.IsReleased,
-				AddedKeys: m.AddedKeys, isRebalanced: m.isRebalanced, writing: m.writing,
+				AddedKeys: m.AddedKeys, LeftOverKeys: m.LeftOverKeys, isRebalanced: m.isRebalanced, writing: m.writing,
 			}
 		}
 	})
@@ -151,9 +151,9 @@ func (r *Run) MarkImported(key Key, typeName string) {
 	r.change(key, func(m *Managed) { m.ImportedBy = append(m.ImportedBy, typeName) })
 }
 
-// MarkAdded sets Managed.AddedKeys.
-func (r *Run) MarkAdded(key ConfigsKey, added []string) {
-	r.change(key, func(m *Managed) { m.AddedKeys = added })
+// MarkAdded sets Managed.AddedKeys and Managed.LeftOverKeys.
+func (r *Run) MarkAdded(key ConfigsKey, added, leftOver []string) {
+	r.change(key, func(m *Managed) { m.AddedKeys, m.LeftOverKeys = added, leftOver })
 }
 
 // Begin is called before a write to an object. It waits until no other resource of the run writes to it,

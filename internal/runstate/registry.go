@@ -44,6 +44,8 @@ type Managed struct {
 	ImportedBy []string
 	// AddedKeys are the configs that the platform has set on a topic that this process has created.
 	AddedKeys []string
+	// LeftOverKeys are the configs that a deleted topic of its name has left on such a topic.
+	LeftOverKeys []string
 
 	// owners are the planned resources that declare it.
 	owners []Owner

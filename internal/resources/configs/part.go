@@ -257,6 +257,9 @@ func (p *Part) begin(ctx context.Context, r Request, doing verb, planning bool) 
 	if o.unmanaged, err = p.unmanaged(ctx, r.Entity, o.Config, o.remembered); err != nil {
 		o.fail(ctx, err)
 	}
+	if doing == creating { // A reset of a left-over would fail this apply. The next plan shows it.
+		o.unmanaged.Keys = append(o.unmanaged.Keys, p.Run.Managed(claimed(r.Entity)).LeftOverKeys...)
+	}
 	return o
 }
 

@@ -41,14 +41,15 @@ func (o *operation) newTopicChange(current []kafkaapi.Config) configset.Change {
 }
 
 // noteAdded returns the keys that the platform has set on a new topic, and warns of those that a deleted topic has left.
-// It records both for addedTo, because a reset of either can fail.
+// It records both for the other resources of the apply.
 func (p *Part) noteAdded(r Request, current []kafkaapi.Config, declared []string) ([]string, diag.Diagnostics) {
 	own, _ := ownConfigs(r.Entity, current)
 	undeclared := without(slices.Sorted(maps.Keys(own)), declared)
 	leftOver := slices.DeleteFunc(slices.Clone(undeclared), func(key string) bool { return !p.isLeftOver(r, key) })
+	added := without(undeclared, leftOver)
 
-	p.Run.MarkAdded(runstate.ConfigsKey(r.Entity), undeclared)
-	return without(undeclared, leftOver), warnLeftOver(r.Entity, leftOver, own)
+	p.Run.MarkAdded(runstate.ConfigsKey(r.Entity), added, leftOver)
+	return added, warnLeftOver(r.Entity, leftOver, own)
 }
 
 // isLeftOver reports whether an undeclared config of a new topic is a retention or a cleanup policy of a deleted one.
@@ -75,7 +76,7 @@ func warnLeftOver(topic kafkaapi.Entity, keys []string, own map[string]configset
 			"Before clients write to the topic, declare the values that you want for only this instance, and apply.")}
 }
 
-// addedTo returns the keys that came with a topic that another resource of this apply has created.
+// addedTo returns the keys that the platform has set on a topic that another resource of this apply has created.
 func (p *Part) addedTo(topic kafkaapi.Entity) []string {
 	return p.Run.Managed(runstate.ConfigsKey(topic)).AddedKeys
 }

@@ -180,6 +180,7 @@ func TestConfigResourceOfTheSameApplyDoesNotResetALeftOver(t *testing.T) {
 
 	tf.Walk().Refresh(topic).None(t)
 	topic.ExpectState(t, "config", retention(oneHour))
+	tf.Plan(r, block).Expect(t, acctest.Update, "config", configs{})
 }
 
 func TestErrorAboutAResetWithoutEffectFirstSaysToDeclareTheValue(t *testing.T) {
