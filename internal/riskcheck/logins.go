@@ -42,9 +42,9 @@ func (d *deletedLogins) addWithoutAllow(user string) []string {
 	return d.withoutAllow[:slices.Index(d.withoutAllow, user)+1]
 }
 
-// lostLogin judges the deletion of a user's last credential.
+// lostLogin reports the deletion of a user's last credential. One that must go on gets one note instead of its risks.
 func lostLogin(ctx context.Context, f *Facts, c Credentials) []risk.Finding {
-	findings := c.lostLogin(ctx, f)
+	findings := c.judgeDeletion(ctx, f)
 	if !c.MustGoOn {
 		return shorten(findings, f.settings.Policy)
 	}
@@ -56,9 +56,9 @@ func lostLogin(ctx context.Context, f *Facts, c Credentials) []risk.Finding {
 	return []risk.Finding{findings[len(findings)-1].WithoutRisk()}
 }
 
-// lostLogin judges a user with Allows like their removal. It takes the cluster for closed then, because a client without
+// judgeDeletion judges a user with Allows like their removal. It takes the cluster for closed then, because a client without
 // a login cannot use an open topic either.
-func (c Credentials) lostLogin(ctx context.Context, f *Facts) []risk.Finding {
+func (c Credentials) judgeDeletion(ctx context.Context, f *Facts) []risk.Finding {
 	user, deleted := c.Deleted.User, c.logins(f)
 	if user == "" {
 		return nil
@@ -103,6 +103,9 @@ func (f *Facts) OpenUse(ctx context.Context) risk.OpenUse {
 			facts = f.aclsWithUnprotected(ctx)
 		}
 		topics := f.topicNames(ctx)
+		if topics.notRead.IsSet() {
+			return risk.OpenUse{Seen: "The provider did not check whether a topic is in use that every user may use: " + topics.notRead.Text}
+		}
 
 		var written []risk.ACL
 		for _, topic := range facts.OpenTopics(topics.names, "Write") {
@@ -119,10 +122,6 @@ func (f *Facts) OpenUse(ctx context.Context) risk.OpenUse {
 			if _, reason := f.Groups(ctx); reason.IsSet() {
 				uses = append(uses, risk.Use{Topic: read[0], NotRead: reason})
 			}
-		}
-
-		if topics.notRead.IsSet() {
-			return risk.OpenUse{Seen: "The provider did not check whether a topic is in use that every user may use: " + topics.notRead.Text}
 		}
 		return facts.OpenUse(uses)
 	})
