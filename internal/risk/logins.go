@@ -10,9 +10,12 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
-// ShiftedCredentials is the remedy for a list under count whose instances have changed their users. A generator that
-// stays behind makes a new password, which a secret store gets and Kafka does not.
-const ShiftedCredentials = "If a list has shifted under count, use for_each with moved blocks. Also move what generates the password."
+// MoveGenerator follows the advice to move a credential. A generator that stays behind makes a new password, which a
+// secret store gets and Kafka does not.
+const MoveGenerator = "Also move what generates the password."
+
+// ShiftedCredentials is the remedy for a list under count whose instances have changed their users.
+const ShiftedCredentials = "If a list has shifted under count, use for_each with moved blocks. " + MoveGenerator
 
 const renamedCredential = "If you only renamed the resource, add a moved block. " + ShiftedCredentials
 

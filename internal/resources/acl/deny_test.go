@@ -43,7 +43,7 @@ func TestNewDenyThatMatchesNothingStops(t *testing.T) {
 		"a principal with a blank": {values{"acl_principal": "User: audit"}, "exposure:deny/User:_audit", `Write "User:audit"`},
 		"a host name":              {values{"acl_host": "app.example.com"}, ineffective, "does not resolve names"},
 		"a misspelled address":     {values{"acl_host": "::1"}, ineffective, `Write "0:0:0:0:0:0:0:1"`},
-		"a name from keytool":      {values{"acl_principal": "User:CN=a, O=b"}, "exposure:deny/User:CN=a__O=b", "only a mapping rule or a login"},
+		"a name from keytool":      {values{"acl_principal": "User:CN=a, O=b"}, "exposure:deny/User:CN=a__O=b", "check with the client"},
 		"Write on the cluster":     {onCluster("Write"), ineffective, "does not check Write"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -66,7 +66,8 @@ func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
 		return diag.NewAttributeWarningDiagnostic(at, "Spaces in the name of a certificate", fmt.Sprintf(
 			"Kafka names the user of a certificate without spaces around the commas and equals signs, "+
 				"so only a mapping rule or a login can have the spelling %q. "+
-				"Take the name after subject= from this command: openssl x509 -noout -subject -nameopt RFC2253 -in CERTIFICATE", principal))
+				"The command below prints the name after subject=. Kafka has another spelling for rare attributes, such as an email address, "+
+				"so check with the client that the ACL works.\n\n  openssl x509 -noout -subject -nameopt RFC2253,-esc_msb -in CERTIFICATE", principal))
 	case principalSpelling(kind, name) != principal:
 		return misspelled(at, principal, principalSpelling(kind, name))
 	case strings.Contains(wildcardCertificate.ReplaceAllString(name, ""), "*") && name != "*":

@@ -67,6 +67,7 @@ func TestNameOfACertificateHasNoSpacesBetweenItsParts(t *testing.T) {
 			if (outcome{"warning", "openssl x509 -noout -subject -nameopt RFC2253"}).verify(t, name, said); said != nil && strings.Contains(said.Detail(), "Write ") {
 				t.Errorf("The order of a copied name can differ too, but the warning proposes one: %s", said.Detail())
 			}
+			outcome{"warning", "only a mapping rule or a login"}.verify(t, name, said)
 		}
 	}
 

@@ -59,8 +59,8 @@ func explain(err error, secrets []string) string {
 	case errors.Is(err, kafkaapi.ErrUnsupported):
 		remedy = "The cluster does not support this request, so the provider cannot manage these configs. Remove the resource from the configuration."
 	case notShown != nil && notShown.hasReset:
-		remedy = "Declare the value that you want for only this instance, and apply. Unlike a reset, that replaces a value that a broker " +
-			"has kept from a deleted topic. If the platform sets a config itself, add it to unmanaged_keys. Otherwise check the broker, and apply again."
+		remedy = "Declare the value that you want for only this instance, and apply. Unlike a reset, that replaces a value that only " +
+			"a broker has kept, such as that of a deleted topic. If the platform sets a config itself, add it to unmanaged_keys. Otherwise check the broker, and apply again."
 	case notShown != nil:
 		remedy = "If your platform ignores a config, remove it from the configuration. If the platform sets a config itself, " +
 			"add it to unmanaged_keys. Otherwise check the broker, and apply again."

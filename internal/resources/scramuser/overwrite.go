@@ -64,8 +64,12 @@ func howToRotate(config model) string {
 	if config.PasswordWO.IsNull() {
 		return "To rotate the password, change the attribute password, and keep it out of ignore_changes."
 	}
-	return "To rotate the password, set password_wo_version to a value that changes with each password, because a new password_wo alone writes nothing."
+	return "To rotate the password, set password_wo_version to a value that changes with each password, " +
+		"because a new password_wo alone writes nothing. " + storeWithWrite
 }
+
+// storeWithWrite follows the advice to write a password. An ephemeral generator makes another one in each run.
+const storeWithWrite = "Do that for only this instance. If each run generates another password, the same apply must store it."
 
 // lockoutIfOwn returns the risk of a create as a lockout if Terraform logs in with the credential. Its password is unknown
 // then. The apply knows it, and would stop for the lockout after a replacement or a taint has deleted the credential.
@@ -186,8 +190,8 @@ func (r *Resource) otherIterations(config, plan, state model) risk.Finding {
 		"Only scram_iterations changes, but the apply also writes the declared password to %s. %s "+
 			"Clients can no longer log in if their password differs from the declared one. "+
 			"To keep the present password, let no resource store a new one, and set scram_iterations = %d for only this instance. "+
-			"To rotate it, also change %s.",
-		plan.credential(), reason, state.Iterations.ValueInt64(), attribute))
+			"To rotate it, also change %s. %s",
+		plan.credential(), reason, state.Iterations.ValueInt64(), attribute, storeWithWrite))
 }
 
 // overwrite returns the risk of a lost password. It is a note if the checks for a lockout know more: they have found

@@ -147,7 +147,8 @@ func TestPlanStopsEachReplacement(t *testing.T) {
 func TestReplacementNamesOnlyTheAttributeThatRotatesThePassword(t *testing.T) {
 	tf, r := withAlice(t)
 	tf.Walk().Replace(r, rotated.With("password_wo", acctest.Unknown)).Diagnostics.Stop(t, overwritesAlice).
-		Expect(t, "set password_wo_version to a value that changes with each password", "a new password_wo alone writes nothing")
+		Expect(t, "set password_wo_version to a value that changes with each password", "a new password_wo alone writes nothing",
+			"for only this instance", "the same apply must store it")
 
 	said := tf.Walk().Replace(r, ofAlice(values{"password": acctest.Unknown})).Diagnostics.Stop(t, overwritesAlice)
 	if said.Expect(t, "change the attribute password", "keep it out of ignore_changes"); said.Contains("password_wo") {
@@ -264,11 +265,18 @@ func TestStatesOfOtherResourcesDoNotCount(t *testing.T) {
 	inOrders(t, tf, withoutRefresh, [2]*acctest.Resource{bob, alice}, [2]values{rotated, nil})
 }
 
+func TestWarningOfARenameNamesTheGenerator(t *testing.T) {
+	tf, alice := withAlice(t)
+	w := tf.Accepting(overwritesAlice).Walk()
+	w.Plan(alice, nil).Diagnostics.None(t)
+	w.Plan(tf.Resource(scramUser), rotated).Diagnostics.Warning(t, "Apply may delete").Expect(t, "Also move what generates the password.")
+}
+
 func TestOtherIterationsAloneStopBesideAWriteOnlyPassword(t *testing.T) {
 	tf, r := withAlice(t)
 	stronger := credential("alice", values{"scram_iterations": 8192})
 	tf.Plan(r, stronger).Diagnostics.Stop(t, overwritesAlice).Expect(t,
-		"let no resource store a new one", "set scram_iterations = 4096", "also change password_wo_version")
+		"let no resource store a new one", "set scram_iterations = 4096", "also change password_wo_version", "the same apply must store it")
 
 	for _, passes := range []values{
 		stronger.With("password_wo_version", "2"),

@@ -23,6 +23,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -41,7 +42,7 @@ type Resource struct{ shared.Object[model] }
 // New returns an unconfigured resource.
 func New() resource.Resource {
 	r := &Resource{shared.Object[model]{TypeName: "kafka_user_scram_credential", Kind: kind{}, Needs: needs}}
-	r.Recheck = r.recheck
+	r.Recheck, r.IfRenamed = r.recheck, risk.MoveGenerator
 	return r
 }
 

@@ -54,6 +54,8 @@ type Object[Model any] struct {
 	Remedy func(m Model, err error) (at path.Path, remedy string)
 	// IfDuplicate is a further paragraph for the errors about two resources with one object. It may be empty.
 	IfDuplicate string
+	// IfRenamed is a further paragraph for the warning about a rename without a moved block. It may be empty.
+	IfRenamed string
 	// Recheck calls Run.RecheckRisks if the plan may not have shown the effect of a write. In a create, former is the
 	// zero value, and in a destroy the other two are.
 	Recheck func(ctx context.Context, config, plan, former Model) Rechecked[Model]
@@ -192,10 +194,10 @@ func (o *Object[Model]) checkWritable(ctx context.Context, summary string) (diag
 // The one that Terraform plans last reports it.
 func (o *Object[Model]) warnRenamed(key runstate.Key) (diags diag.Diagnostics) {
 	if o.Run.Once(o.TypeName + " was renamed") {
-		diags.AddWarning("Apply may delete "+key.String()+" for a short time",
+		diags.AddWarning("Apply may delete "+key.String()+" for a short time", strings.TrimSpace(
 			"This plan destroys one resource that manages it and creates another. If the apply fails between the two, it stays deleted. "+
 				"If you renamed the resource, add a moved block and plan again: then nothing changes in Kafka. "+
-				"The provider shows this warning once for each resource type, so check the plan for other renamed resources.")
+				"The provider shows this warning once for each resource type, so check the plan for other renamed resources.\n\n"+o.IfRenamed))
 	}
 	return diags
 }
