@@ -31,7 +31,7 @@ type ACLChanges struct {
 	areLogins bool
 	// withoutLogin has the principals of those credentials, and keepers the results of firmKeepers.
 	withoutLogin map[string]bool
-	keepers      map[useKey][]string
+	keepers      map[useKey]*[]string
 
 	// guessed has the results of addGuesses.
 	guessed []Use
@@ -48,7 +48,7 @@ func NewACLChanges() *ACLChanges {
 	return &ACLChanges{
 		Leaving: map[ACL]ACL{}, givenUp: map[ACL]ACL{},
 		declared: map[ACL]bool{}, created: map[ACL]bool{},
-		withoutLogin: map[string]bool{}, keepers: map[useKey][]string{},
+		withoutLogin: map[string]bool{}, keepers: map[useKey]*[]string{},
 		noted: map[noteKind]bool{}, reported: map[Finding]bool{},
 	}
 }

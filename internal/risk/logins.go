@@ -42,28 +42,31 @@ func (f ACLFacts) LoginThreats(principal string, logins *ACLChanges) []Threat {
 	return threats
 }
 
-// useKey has all that decides who may have a use.
+// useKey has all that decides on the needs and the hosts of a use. The uses of one group have the same hosts, or none.
 type useKey struct {
-	needs [maxNeeds]need
-	hosts string
+	topic, group, transactionalID string
+	flags                         [6]bool
+}
+
+func (u Use) key() useKey {
+	return useKey{u.Topic, u.Group, u.TransactionalID, [...]bool{
+		u.IsInternal, u.IsIdempotent, u.TopicIsPrefix, u.GroupIsPrefix, u.NotRead.IsSet(), len(u.Hosts) > 0,
+	}}
 }
 
 // keepsLogin reports whether a use certainly keeps a user, so that the lost logins are no outage of it. Hundreds of users
 // can share the topics of a prefix, so it looks at all of them only once for each use.
 func (f ACLFacts) keepsLogin(use Use, logins *ACLChanges) bool {
-	key := useKey{hosts: strings.Join(use.Hosts, " ")}
-	copy(key.needs[:], use.needs(f.Dialect))
-
-	keepers, isKnown := logins.keepers[key]
-	if !isKnown {
-		keepers = access{Authorizer: f.Authorizer, changes: logins}.firmKeepers(use)
+	keepers := logins.keepers[use.key()]
+	if keepers == nil {
+		keepers = new(access{Authorizer: f.Authorizer, changes: logins}.firmKeepers(use))
+		logins.keepers[use.key()] = keepers
 	}
-	for len(keepers) > 0 && logins.withoutLogin[keepers[0]] {
-		keepers = keepers[1:]
-	}
-	logins.keepers[key] = keepers
 
-	return len(keepers) > 0 && !logins.withoutLogin[everyone] // a user named "*" takes Allows from the others
+	for len(*keepers) > 0 && logins.withoutLogin[(*keepers)[0]] {
+		*keepers = (*keepers)[1:]
+	}
+	return len(*keepers) > 0 && !logins.withoutLogin[everyone] // a user named "*" takes Allows from the others
 }
 
 // firmKeepers returns the principals that keep a use at each of its hosts, and that no further loss can make administrators.

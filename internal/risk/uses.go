@@ -39,9 +39,6 @@ type Use struct {
 
 const idempotentWrite = "IdempotentWrite"
 
-// maxNeeds is the most permissions that needs returns.
-const maxNeeds = 5
-
 func (u Use) needs(d Dialect) []need {
 	var needs []need
 	add := func(kind, name, operation string) {
@@ -154,7 +151,7 @@ func (f ACLFacts) hitBy(t Threat, uses []Use, changes *ACLChanges) []Use {
 	var hit []Use
 	for _, use := range uses {
 		applies := func(n need) bool { return t.scope().covers(n.resource) }
-		if !slices.ContainsFunc(use.needs(f.Dialect), applies) || changes.areLogins && f.keepsLogin(use, changes) {
+		if changes.areLogins && f.keepsLogin(use, changes) || !slices.ContainsFunc(use.needs(f.Dialect), applies) {
 			continue
 		}
 		if f.Unprotected != Open && (access{f.Authorizer, changes, false}).isCause(t.changed, use) ||
