@@ -15,7 +15,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 # Terraform exits at once after a second signal. In its own session, it does not get a signal to the process group,
-# such as Ctrl-C, both directly and from this script.
+# such as Ctrl-C, both directly and from this script. The price is that a SIGKILL to the group does not end it.
 if command -v setsid > /dev/null; then set -- setsid "$@"; fi
 
 # A shell runs traps only while the command is in the background. There, the command ignores SIGINT at its start, so it
