@@ -29,9 +29,9 @@ type ACLChanges struct {
 	denies []ACL
 	// areLogins says that the removals stand for deleted credentials: see LoginThreats.
 	areLogins bool
-	// withoutLogin has the principals of those credentials, and keepers the results of firmKeepers.
+	// withoutLogin has the principals of those credentials, and keepers the searches of keepsLogin.
 	withoutLogin map[string]bool
-	keepers      map[useKey]*[]string
+	keepers      map[useKey]*keeperSearch
 
 	// guessed has the results of addGuesses.
 	guessed []Use
@@ -48,7 +48,7 @@ func NewACLChanges() *ACLChanges {
 	return &ACLChanges{
 		Leaving: map[ACL]ACL{}, givenUp: map[ACL]ACL{},
 		declared: map[ACL]bool{}, created: map[ACL]bool{},
-		withoutLogin: map[string]bool{}, keepers: map[useKey]*[]string{},
+		withoutLogin: map[string]bool{}, keepers: map[useKey]*keeperSearch{},
 		noted: map[noteKind]bool{}, reported: map[Finding]bool{},
 	}
 }

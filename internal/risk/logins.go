@@ -54,38 +54,54 @@ func (u Use) key() useKey {
 	}}
 }
 
-// keepsLogin reports whether a use certainly keeps a user, so that the lost logins are no outage of it. Hundreds of users
-// can share the topics of a prefix, so it looks at all of them only once for each use.
-func (f ACLFacts) keepsLogin(use Use, logins *ACLChanges) bool {
-	keepers := logins.keepers[use.key()]
-	if keepers == nil {
-		keepers = new(access{Authorizer: f.Authorizer, changes: logins}.firmKeepers(use))
-		logins.keepers[use.key()] = keepers
-	}
-
-	for len(*keepers) > 0 && logins.withoutLogin[(*keepers)[0]] {
-		*keepers = (*keepers)[1:]
-	}
-	return len(*keepers) > 0 && !logins.withoutLogin[everyone] // a user named "*" takes Allows from the others
+// keeperSearch looks for a principal that keeps a use at each of its hosts, and that no further loss can make an administrator.
+type keeperSearch struct {
+	// found is empty while there is none, and candidates are the principals that the search has not tried.
+	found      string
+	candidates []string
+	isKeeper   func(principal string) bool
 }
 
-// firmKeepers returns the principals that keep a use at each of its hosts, and that no further loss can make administrators.
-func (a access) firmKeepers(use Use) []string {
+// keepsLogin reports whether a use certainly keeps a user, so that the lost logins are no outage of it. Hundreds of users
+// can share the topics of a prefix, so it tries each of them at most once for a use.
+func (f ACLFacts) keepsLogin(use Use, logins *ACLChanges) bool {
+	search := logins.keepers[use.key()]
+	if search == nil {
+		search = access{Authorizer: f.Authorizer, changes: logins}.newKeeperSearch(use)
+		logins.keepers[use.key()] = search
+	}
+
+	for search.found == "" || logins.withoutLogin[search.found] {
+		if len(search.candidates) == 0 {
+			return false
+		}
+		next := search.candidates[0]
+		if search.candidates = search.candidates[1:]; !logins.withoutLogin[next] && search.isKeeper(next) {
+			search.found = next
+		}
+	}
+	return !logins.withoutLogin[everyone] // a user named "*" takes Allows from the others
+}
+
+func (a access) newKeeperSearch(use Use) *keeperSearch {
 	needs, hostSets := use.needs(a.Dialect), a.hostSets(use)
 
-	var possibleCauses []ACL
+	var possibleCauses []ACL // one for each scope
 	for _, n := range needs {
-		possibleCauses = slices.AppendSeq(possibleCauses, a.on(n.resource))
+		for acl := range a.on(n.resource) {
+			if len(possibleCauses) == 0 || possibleCauses[len(possibleCauses)-1].scope() != acl.scope() {
+				possibleCauses = append(possibleCauses, acl)
+			}
+		}
 	}
-	possibleCauses = slices.CompactFunc(possibleCauses, func(a, b ACL) bool { return a.scope() == b.scope() })
 
-	isFirm := func(c client) bool { return !a.isAdministrator(c, needs, possibleCauses) }
-	return slices.DeleteFunc(a.principals(needs), func(principal string) bool {
-		return slices.ContainsFunc(hostSets, func(hosts []string) bool {
+	isNoAdministrator := func(c client) bool { return !a.isAdministrator(c, needs, possibleCauses) }
+	return &keeperSearch{candidates: a.principals(needs), isKeeper: func(principal string) bool {
+		return !slices.ContainsFunc(hostSets, func(hosts []string) bool {
 			_, keeps := a.outcome(principal, hosts, needs)
-			return !slices.ContainsFunc(keeps, isFirm)
+			return !slices.ContainsFunc(keeps, isNoAdministrator)
 		})
-	})
+	}}
 }
 
 // LoginNotRead returns the finding about a deleted credential if the ACLs or the other credentials could not be listed.
