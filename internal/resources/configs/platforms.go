@@ -74,7 +74,7 @@ func warnLeftOver(topic kafkaapi.Entity, keys []string, own map[string]configset
 		"Kafka created the topic without these configs, but a broker has them:\n\n"+strings.Join(lines, "\n")+"\n\n"+
 			"After a restart, a broker can keep the configs of a deleted topic under its name. They can delete records, and a reset does not remove them. "+
 			"Before clients write to the topic, declare the values that you want for only this instance, and apply. "+
-			"If the platform sets a config itself, add it to unmanaged_keys instead.")}
+			"If the platform sets a config itself, add it to unmanaged_keys of the resource that has config instead.")}
 }
 
 // addedTo returns the keys that the platform has set on a topic that another resource of this apply has created.

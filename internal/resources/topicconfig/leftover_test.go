@@ -175,7 +175,7 @@ func TestConfigResourceOfTheSameApplyDoesNotResetALeftOver(t *testing.T) {
 	planning, applying := tf.Walk(), tf.ApplyWalk()
 	first, second := planning.Plan(topic, values{"name": orders}), planning.Plan(r, block)
 
-	applying.Apply(first, nil).OneWarning(t).Expect(t, hasLeftOver, "declare the values that you want", "add it to unmanaged_keys")
+	applying.Apply(first, nil).OneWarning(t).Expect(t, hasLeftOver, "declare the values that you want", "unmanaged_keys of the resource that has config")
 	applying.Apply(second, nil).None(t)
 
 	tf.Walk().Refresh(topic).None(t)
