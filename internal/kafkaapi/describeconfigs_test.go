@@ -408,7 +408,6 @@ func TestIsDefaultOfTheOldestBrokers(t *testing.T) {
 
 // Kafka 2.7.0 describes no config if a request names two (KAFKA-12235). The first request of a client is affected too.
 func TestOnlyKafka27IsAskedForAllKeys(t *testing.T) {
-	t.Parallel()
 	keys := []string{"retention.ms", "segment.bytes"}
 	for name, tt := range map[string]struct {
 		version *kversion.Versions
@@ -420,7 +419,6 @@ func TestOnlyKafka27IsAskedForAllKeys(t *testing.T) {
 		"4.1": {kversion.V4_1_0(), keys},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			c, fake := fakeClient(t, kfake.NumBrokers(1), kfake.MaxVersions(tt.version), kfake.SeedTopics(1, "orders"))
 			asked := make(chan []string, 1)
 			fake.ControlKey(int16(kmsg.DescribeConfigs), func(request kmsg.Request) (kmsg.Response, error, bool) {

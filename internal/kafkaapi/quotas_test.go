@@ -12,7 +12,6 @@ import (
 
 // A migration from ZooKeeper can store a default under an empty name (KAFKA-16411).
 func TestQuotasWithAnEmptyNameAreLeftOut(t *testing.T) {
-	t.Parallel()
 	type part = kmsg.DescribeClientQuotasResponseEntryEntity
 	named := func(entityType, name string) part { return part{Type: entityType, Name: &name} }
 	entry := func(rate float64, parts ...part) kmsg.DescribeClientQuotasResponseEntry {

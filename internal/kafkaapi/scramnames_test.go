@@ -84,7 +84,6 @@ func (b *scramBroker) describe(request *kmsg.DescribeUserSCRAMCredentialsRequest
 }
 
 func TestCredentialsHaveTheirRealNames(t *testing.T) {
-	t.Parallel()
 	for name, tt := range map[string]struct {
 		users []string
 		// requests is their number on a broker without the defect.
@@ -102,7 +101,6 @@ func TestCredentialsHaveTheirRealNames(t *testing.T) {
 	} {
 		for kind, encodes := range map[string]bool{"defect": true, "no defect": false} {
 			t.Run(name+"/"+kind, func(t *testing.T) {
-				t.Parallel()
 				broker, want := &scramBroker{users: map[string]int32{}, encodes: encodes}, map[ScramCredential]int32{}
 				for i, user := range tt.users {
 					broker.users[user], want[sha512Of(user)] = int32(4096+i), int32(4096+i)
@@ -126,7 +124,6 @@ func TestCredentialsHaveTheirRealNames(t *testing.T) {
 }
 
 func TestAnEncodedNameIsNoUser(t *testing.T) {
-	t.Parallel()
 	c := (&scramBroker{users: map[string]int32{"a@b": 4096}, encodes: true}).client(t)
 	if got := scramIterations(t, c, sha512Of("a%40b")); got != 0 {
 		t.Errorf("A user that does not exist has %d iterations", got)
@@ -134,7 +131,6 @@ func TestAnEncodedNameIsNoUser(t *testing.T) {
 }
 
 func TestAnErrorForOneUserIsNoAbsence(t *testing.T) {
-	t.Parallel()
 	for name, tt := range map[string]struct {
 		user    string
 		failure *kerr.Error
@@ -145,7 +141,6 @@ func TestAnErrorForOneUserIsNoAbsence(t *testing.T) {
 		"with no result": {"a@b", nil, "not in the response"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			users := map[string]int32{"alice": 4096, "bob": 4096, "a@b": 4096, "c@d": 4096}
 			c := (&scramBroker{users: users, encodes: true, errors: map[string]*kerr.Error{tt.user: tt.failure}}).client(t)
 
@@ -166,7 +161,6 @@ func TestAnErrorForOneUserIsNoAbsence(t *testing.T) {
 }
 
 func TestConfirmationOfACredentialWithoutAResult(t *testing.T) {
-	t.Parallel()
 	c := (&scramBroker{errors: map[string]*kerr.Error{"failing": kerr.UnknownServerError, "ignored": nil}}).client(t)
 
 	failing := scramWrite{ScramCredential: sha512Of("failing"), iterations: 4096}
