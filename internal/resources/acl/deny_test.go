@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/fakebroker"
 )
 
 const ineffective = "exposure:deny/User:audit"
@@ -66,14 +66,7 @@ func TestNewDenyThatMatchesNothingStops(t *testing.T) {
 func TestDenyForAnAddressRangeStopsBeforeKafka44(t *testing.T) {
 	cluster := kfake.MustCluster(kfake.NumBrokers(1))
 	t.Cleanup(cluster.Close)
-	var offered []kmsg.ApiVersionsResponseApiKey
-	kversion.V3_9_0().EachMaxKeyVersion(func(key, newest int16) {
-		offered = append(offered, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
-	})
-	cluster.ControlKey(int16(kmsg.ApiVersions), func(request kmsg.Request) (kmsg.Response, error, bool) {
-		cluster.KeepControl()
-		return &kmsg.ApiVersionsResponse{Version: request.GetVersion(), ApiKeys: offered}, nil, true
-	})
+	fakebroker.Offer(cluster, kversion.V3_9_0())
 
 	tf, config := acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs()}), denying(values{"acl_host": "10.0.0.0/8"})
 	tf.Plan(tf.Resource(kafkaACL), config).Diagnostics.Stop(t, ineffective).Expect(t, "Set one IP address for each ACL")

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/fakebroker"
 )
 
 // likeRedpanda returns a provider for a fake broker that lacks the requests by which the provider knows Apache Kafka.
@@ -20,17 +21,7 @@ func likeRedpanda(t *testing.T) (*acctest.Terraform, *acctest.Resource) {
 	cluster := kfake.MustCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser(sha256, "alice", password))
 	t.Cleanup(cluster.Close)
 	listAllUsers(cluster)
-
-	var offered []kmsg.ApiVersionsResponseApiKey
-	kversion.V2_7_0().EachMaxKeyVersion(func(key, newest int16) {
-		if kmsg.Key(key) != kmsg.LeaderAndISR && kmsg.Key(key) != kmsg.ElectLeaders {
-			offered = append(offered, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
-		}
-	})
-	cluster.ControlKey(int16(kmsg.ApiVersions), func(request kmsg.Request) (kmsg.Response, error, bool) {
-		cluster.KeepControl()
-		return &kmsg.ApiVersionsResponse{Version: request.GetVersion(), ApiKeys: offered}, nil, true
-	})
+	fakebroker.Offer(cluster, kversion.V2_7_0(), fakebroker.Without(kmsg.LeaderAndISR, kmsg.ElectLeaders))
 
 	tf := acctest.New(t, values{
 		"bootstrap_servers": cluster.ListenAddrs(), "sasl": values{"mechanism": sha256, "username": "alice", "password": password},

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/fakebroker"
 )
 
 const oneHour, hasLeftOver = "3600000", `New topic "orders" may have configs of a deleted topic`
@@ -64,7 +65,7 @@ func (s surprise) start(t *testing.T) *acctest.Terraform {
 		}
 	})
 	if s.isOtherPlatform {
-		offerNoFeatures(fake)
+		fakebroker.Offer(fake, kversion.V4_0_0())
 	}
 
 	tf := terraform(t, fake.ListenAddrs()...)
@@ -80,17 +81,6 @@ func (s surprise) response(version int16) kmsg.Response {
 		}
 	}
 	return &kmsg.CreateTopicsResponse{Version: version, Topics: []kmsg.CreateTopicsResponseTopic{created}}
-}
-
-func offerNoFeatures(fake *kfake.Cluster) {
-	var offered []kmsg.ApiVersionsResponseApiKey
-	kversion.V4_0_0().EachMaxKeyVersion(func(key, newest int16) {
-		offered = append(offered, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
-	})
-	fake.ControlKey(int16(kmsg.ApiVersions), func(request kmsg.Request) (kmsg.Response, error, bool) {
-		fake.KeepControl()
-		return &kmsg.ApiVersionsResponse{Version: request.GetVersion(), ApiKeys: offered}, nil, true
-	})
 }
 
 func TestNewTopicWarnsOfTheConfigsOfADeletedOne(t *testing.T) {
