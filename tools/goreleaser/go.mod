@@ -1,6 +1,6 @@
 module github.com/kafka-layout/terraform-provider-kafka/tools/goreleaser
 
-go 1.26.1
+go 1.27.0
 
 tool github.com/goreleaser/goreleaser/v2
 
