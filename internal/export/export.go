@@ -287,7 +287,7 @@ func (e *export) admitToFiles(ctx context.Context, k kind, l listed) bool {
 	}
 	if pending, ok := r["reassignment_pending"]; ok && pending.RawEquals(cty.True) {
 		e.warn(fmt.Sprintf("Topic %q has a reassignment in progress, or the throttle of an earlier one. "+
-			"Apply waits for the reassignment and removes the throttle.", r.text("id")))
+			"Apply waits for the reassignment and removes the throttle, but rates that another tool has left can stay.", r.text("id")))
 	}
 	return true
 }

@@ -92,7 +92,8 @@ func TestAccExport_summary(t *testing.T) {
 		t.Error("The output does not announce the change")
 	}
 	_, output := run(t, w, servers, args...)
-	for _, want := range []string{"Wrote 1 resource:", `it'\''s [$(x)]'`, "provider.tf configures the providers", "removes the throttle"} {
+	for _, want := range []string{"Wrote 1 resource:", `it'\''s [$(x)]'`, "provider.tf configures the providers", "removes the throttle",
+		"another tool has left can stay"} {
 		if !strings.Contains(output, want) {
 			t.Errorf("The output does not have %q", want)
 		}

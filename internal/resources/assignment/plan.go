@@ -149,8 +149,9 @@ func (p *operation) update(ctx context.Context) {
 	p.Planned.ReassignmentPending = plannedPending(changes, p.Planned.WaitForCompletion, p.State.ReassignmentPending, p.Private)
 	if p.Private.Unthrottle && p.Planned.WaitForCompletion.ValueBool() && p.run.Once("removes a throttle") {
 		p.diags.AddWarning("Apply removes the throttle of an earlier reassignment", fmt.Sprintf("First seen at topic %q: its config %s names replicas "+
-			"that are not being moved any more, or its brokers still have the rates. "+
-			"Apply removes them. A value of \"*\" stays.", p.Topic, strings.Join(kafkaapi.ThrottledReplicasKeys(), " or ")))
+			"that are not being moved any more, or its brokers still have the provider's own rates. Apply removes them. A value of \"*\" stays. "+
+			"Rates that another tool has left stay, but with throttle_bytes_per_second, apply can take them for its own.",
+			p.Topic, strings.Join(kafkaapi.ThrottledReplicasKeys(), " or ")))
 	}
 	if changes {
 		p.review(ctx, before, wanted)

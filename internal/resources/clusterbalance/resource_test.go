@@ -134,7 +134,7 @@ func TestElectionsAndThrottlesArePending(t *testing.T) {
 	h.expectSpread(nil, counts{1: 1, 2: 1, 3: 1})
 
 	h.ChangeConfigs(acctest.Topic(topic), acctest.Change{"leader.replication.throttled.replicas": "0:1"})
-	h.Apply(r, values{}).Warning(t, "Balance of the cluster").Expect(t, "removes the throttle")
+	h.Apply(r, values{}).Warning(t, "Balance of the cluster").Expect(t, "removes the throttle", "another tool has left can stay")
 	h.ExpectConfigs(acctest.Topic(topic), map[string]string{})
 	h.Empty(r, values{})
 }

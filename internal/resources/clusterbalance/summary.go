@@ -138,7 +138,7 @@ func (w *work) steps(c conditions) string {
 		sentences = append(sentences, fmt.Sprintf("The leader of %s changes.", display.Count(leaders, "partition")))
 	}
 	if len(w.rates) > 0 || hasThrottle && w.removesThrottles() {
-		sentences = append(sentences, "Apply removes the throttle of earlier reassignments.")
+		sentences = append(sentences, "Apply removes the throttle of earlier reassignments, but rates that another tool has left can stay.")
 	}
 	if w.preview.Bytes+w.preview.BytesLeft > 0 {
 		sentences = append(sentences, w.durationText(c))

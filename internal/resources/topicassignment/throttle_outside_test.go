@@ -41,3 +41,18 @@ func TestThrottleWarningSaysThatAStarStays(t *testing.T) {
 	mentions(t, warned(t, b.tf.Apply(r, computed(topic, 1, 1)), "Apply removes the throttle"), `"*" stays`)
 	b.showsLists(topic, "", "*")
 }
+
+func TestThrottleWarningSaysThatRatesOfAnotherToolStay(t *testing.T) {
+	b := newBench(t)
+	topic := b.topic(lists{{1}})
+	r := b.imported(topic)
+	b.setLists(topic, "0:1", "0:1")
+	b.setRates(1, "50000000")
+
+	warning := warned(t, b.tf.Apply(r, computed(topic, 1, 1)), "Apply removes the throttle")
+	mentions(t, warning, "the provider's own rates", "Rates that another tool has left stay")
+	b.showsLists(topic, "", "")
+	if got := b.ratesOf(1)[followerRate]; got != "50000000" {
+		t.Errorf("The rate of the other tool is %q", got)
+	}
+}
