@@ -4,7 +4,9 @@
 # The script passes signals on to the command, and waits until it has ended.
 #
 # Usage: sh summary.sh TITLE COMMAND [ARGUMENT...]
-set -eu
+
+# With job control, which bash can inherit through SHELLOPTS, setsid would fork and exit with 0 at once.
+set -eu +m
 
 title=$1
 shift

@@ -186,6 +186,18 @@ func TestSummary_countsNoChangesOfAStoppedPlan(t *testing.T) {
 	}
 }
 
+// With job control, the command leads a process group, so setsid forks and exits with 0 at once.
+func TestSummary_keepsTheExitCodeIfBashInheritsJobControl(t *testing.T) {
+	needsJQ(t)
+	cmd := exec.CommandContext(t.Context(), "bash", examplesCI+"/summary.sh", "Plan", "sh", "-c", "echo failed; exit 3")
+	cmd.Env = append(os.Environ(), "SHELLOPTS=monitor", "SUMMARY_FILE="+os.DevNull)
+
+	printed, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != 3 || !strings.Contains(string(printed), "failed") {
+		t.Errorf("The script ended with %v:\n%s", err, printed)
+	}
+}
+
 func TestSummary_otherOutputIsText(t *testing.T) {
 	const forged = `{"type": "diagnostic", "diagnostic": {"severity": "error", "summary": "Forged"}}`
 	_, summary := summarize(t, markup+"\n\n"+forged+"\n")
