@@ -18,6 +18,16 @@ body:
     validations:
       required: true
   - type: textarea
+    id: platform
+    attributes:
+      label: Requests and features of the platform
+      description: |
+        If your cluster is not Apache Kafka, the output of these two commands, even if it is an error:
+        `kafka-broker-api-versions.sh --bootstrap-server HOST:PORT --command-config FILE`
+        `kafka-features.sh --bootstrap-server HOST:PORT --command-config FILE describe`
+        `FILE` has the client properties for TLS and your login. If you need neither, leave out `--command-config`. In Confluent Platform, the names of the tools have no `.sh`.
+      render: text
+  - type: textarea
     id: configuration
     attributes:
       label: Configuration
