@@ -9,7 +9,7 @@
 //
 //	configs          entity.go has the objects with configs; describeconfigs.go, alterconfigs.go, configresources.go
 //	topics           topics.go, topicname.go, createtopics.go, awaybrokers.go, deletetopics.go, latedeletion.go,
-//	                 reassignments.go, topicstate.go
+//	                 reassignments.go, topicstate.go; defaultcounts.go: the counts that a new topic leaves to the cluster
 //	replicas         health.go: which are healthy, and which a reassignment waits for; logdirs.go: their disks
 //	read-only plans  standin.go: validates topics under another name
 //	records          offsets.go; writes.go: the latest timestamps; producers.go: transaction markers;
