@@ -273,7 +273,7 @@ test-mutation: have-go ## Flip single operators in the packages that decide, and
 	@exec $(BIN)/mutation -seed $(SEED) -sample $(SAMPLE) -match '$(MATCH)' \
 	  $(or $(filter $(PKG) $(PKG)$(comma)%,$(mutated)),$(filter-out ./...,$(PKG)),$(mutated))
 
-# A count of inputs. With a duration, Go 1.26 can fail a target by chance when the time ends (golang/go#75804).
+# A count of inputs for each target, or a duration such as 1m.
 FUZZTIME ?= 20000x
 
 .PHONY: fuzz

@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
         with:
-          go-version: "1.26.x" # not the first patch release, which go.mod requires
+          go-version: "1.27.x" # not the first patch release, which go.mod requires
           check-latest: true
           cache: false # a release is built from sources alone
       # RSA or DSA: the Registry takes no ECC key.
