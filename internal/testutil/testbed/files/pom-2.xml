@@ -10,13 +10,13 @@
 
   <properties>
     <kafka.version>2.2.2</kafka.version>
-    <slf4j.version>1.7.36</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <zookeeper.version>3.4.10</zookeeper.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- The client of 3.4.13, which Kafka 2.2 asks for, finds no server on Java 17. -->
+      <!-- The client of 3.4.13, which Kafka 2.2 asks for, finds no server on Java 17 or later. -->
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
@@ -41,6 +41,12 @@
       <artifactId>kafka_2.12</artifactId>
       <version>${kafka.version}</version>
     </dependency>
+    <!-- Kafka asks for SLF4J 1.7, which does not find a provider of version 2 and logs nothing. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>${slf4j.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-reload4j</artifactId>
@@ -53,7 +59,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>
