@@ -44,7 +44,7 @@ const (
 
 // All lists the profiles.
 var All = []Profile{
-	Aiven, AutoMQ, ConfluentCloud, EventHubs, GoogleManagedKafka, MSKServerless, Redpanda, WarpStream,
+	Aiven, AutoMQ, ConfluentCloud, ConfluentServer, EventHubs, GoogleManagedKafka, MSKServerless, Redpanda, WarpStream,
 }
 
 // Aiven imitates Aiven for Apache Kafka with Aiven's own authorizer.
@@ -69,16 +69,24 @@ var ConfluentCloud = Profile{"Confluent Cloud", []behavior{
 	{deniesLogDirs, "https://github.com/kafbat/kafka-ui/issues/1809"},
 }}
 
+// ConfluentServer imitates the commercial broker of Confluent Platform, with KRaft and with tiered storage for all topics.
+var ConfluentServer = Profile{"Confluent Server", []behavior{
+	{
+		hasOwnMetadataVersion,
+		"https://github.com/confluentinc/confluent-kubernetes-examples, kraft/dynamic-quorum/README.md",
+	},
+	{placesByConstraint(), "https://github.com/kafka-ops/julie/issues/241"},
+	{reportsOnlyLocalSizes, unconfirmed + "https://docs.confluent.io/platform/current/clusters/tiered-storage.html"},
+}}
+
 // EventHubs imitates Azure Event Hubs. No source confirms that it creates and changes topics like the imitation.
+// It resets a connection that begins with version 4 of ApiVersions: https://github.com/twmb/franz-go/issues/1022.
 var EventHubs = Profile{"Event Hubs", []behavior{
+	{offersOnly(requestsOfEventHubs), "requests.go"},
+	{acceptsLogins, "https://learn.microsoft.com/azure/event-hubs/azure-event-hubs-apache-kafka-overview"},
 	{hidesReplicas, "https://github.com/tchiotludo/akhq/pull/1388"},
 	{showsOneBroker, "https://github.com/confluentinc/librdkafka/issues/2755"},
 	{hidesBrokerConfigs(kerr.UnknownTopicOrPartition), kafkaUIClient},
-	{
-		lacks(kmsg.DescribeACLs, kmsg.CreateACLs, kmsg.DeleteACLs, kmsg.DescribeLogDirs),
-		unconfirmed + "Azure manages access and storage",
-	},
-	{lacksAPIsAfter(kmsg.DeleteGroups), unconfirmed + "Azure documents the protocol of Kafka 1.0"},
 }}
 
 // GoogleManagedKafka imitates Google Cloud Managed Service for Apache Kafka.
@@ -87,14 +95,12 @@ var GoogleManagedKafka = Profile{"Google", []behavior{
 	{locksTopicConfigs("segment.bytes"), unconfirmed + "https://github.com/karafka/karafka-web/issues/567"},
 }}
 
-// MSKServerless imitates Amazon MSK Serverless. The list of its APIs is from 2022.
+// MSKServerless imitates Amazon MSK Serverless.
 var MSKServerless = Profile{"MSK Serverless", []behavior{
-	{lacks(kmsg.AlterPartitionAssignments), "https://github.com/segmentio/topicctl/issues/69"},
-	{limitsVersion(kmsg.Metadata, 11), "https://github.com/segmentio/topicctl/issues/69"},
-	{lacks(kmsg.DescribeLogDirs), "https://github.com/provectus/kafka-ui/issues/3331"},
+	{offersOnly(requestsOfMSKServerless), "requests.go"},
+	{acceptsLogins, "https://docs.aws.amazon.com/msk/latest/developerguide/serverless.html (it requires IAM)"},
 	{hidesBrokerConfigs(kerr.InvalidRequest), kafkaUIClient},
 	{hidesSynonyms, unconfirmed + "they would show the configs of brokers"},
-	{lacks(kmsg.DescribeACLs, kmsg.CreateACLs, kmsg.DeleteACLs), unconfirmed + "IAM policies grant access"},
 	{
 		addsTopicConfig("segment.bytes", "134217728"),
 		"https://github.com/Mongey/terraform-provider-kafka, kafka/client.go (the key, not the value)",
@@ -107,9 +113,7 @@ var MSKServerless = Profile{"MSK Serverless", []behavior{
 
 // Redpanda imitates Redpanda. Current releases may have more APIs and configs than the sources.
 var Redpanda = Profile{"Redpanda", []behavior{
-	{lacks(kmsg.ElectLeaders), redpandaHandlers + "handlers.h"},
-	{lacksAPIsAfter(kmsg.AlterClientQuotas), redpandaHandlers + "handlers.h (it has later ones for transactions)"},
-	{limitsVersion(kmsg.Metadata, 8), unconfirmed + redpandaHandlers + "metadata.h"},
+	{offersOnly(requestsOfRedpanda), "requests.go"},
 	{rejectsReplicasOfNewPartitions, redpandaHandlers + "create_partitions.cc"},
 	{
 		requiresReplicationFactor(kerr.InvalidReplicationFactor, "Replication factor must be an odd number", 1, 3, 5),

@@ -43,7 +43,8 @@ type Request struct {
 func (q Request) IsWrite() bool { return effectOf(q.Body) == write }
 
 // Record starts a Recorder for a running cluster and closes it after the test. The test fails if
-// the recorder could not read a request, because its record would be incomplete.
+// the recorder could not read a request, because its record would be incomplete, or if an imitated
+// platform does not offer one.
 func Record(t testing.TB, c *Cluster) *Recorder {
 	t.Helper()
 	return record(t, c.Brokers())
@@ -62,12 +63,22 @@ func RecordListener(t testing.TB, c *Cluster, listener string) *Recorder {
 	return record(t, brokers)
 }
 
+// RecordFake starts a Recorder for the addresses of a kfake cluster, whose brokers count from 0.
+func RecordFake(t testing.TB, addresses []string) *Recorder {
+	t.Helper()
+	var brokers []Broker
+	for id, address := range addresses {
+		brokers = append(brokers, Broker{ID: id, Address: address})
+	}
+	return record(t, brokers)
+}
+
 func record(t testing.TB, brokers []Broker) *Recorder {
 	t.Helper()
 	r := &Recorder{proxies: map[int]*brokerProxy{}}
 	t.Cleanup(func() {
 		for _, err := range r.close() {
-			t.Errorf("The recorder's record is not complete: %v", err)
+			t.Errorf("The recorder has rejected a message: %v", err)
 		}
 	})
 	for _, b := range brokers {
@@ -182,7 +193,7 @@ func (r *Recorder) problem(err error) {
 }
 
 // close closes all connections, waits for all goroutines, and returns an error for requests that it
-// could not read.
+// could not read or that were not offered.
 func (r *Recorder) close() []error {
 	r.mu.Lock()
 	r.closed = true

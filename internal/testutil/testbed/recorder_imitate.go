@@ -2,7 +2,11 @@
 
 package testbed
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
 
 // Platform is a managed service or another broker. Package platformprofile has the known ones.
 type Platform interface {
@@ -24,7 +28,10 @@ type Exchange struct {
 	Broker  int
 	Request kmsg.Request
 	Verdict Verdict
-	edits   []func(kmsg.Response)
+	// IsNotOffered says that the platform lacks the request or its version. That closes the connection and fails
+	// the test, even if the client recovers.
+	IsNotOffered bool
+	edits        []func(kmsg.Response)
 }
 
 // OnResponse edits the response of an exchange if it has the type R.
@@ -53,6 +60,10 @@ func (r *Recorder) imitate(broker int, frame []byte, verdict Verdict) ([]byte, V
 	}
 	e := &Exchange{Broker: broker, Request: request.Body, Verdict: verdict}
 	platform.Imitate(e)
+	if e.IsNotOffered {
+		r.problem(fmt.Errorf("the platform does not offer version %d of %s", request.Version, kmsg.NameForKey(request.Key)))
+		return frame, CloseConnection()
+	}
 
 	if verdict.edit != nil {
 		e.edits = append(e.edits, verdict.edit)
