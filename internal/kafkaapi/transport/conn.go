@@ -83,7 +83,8 @@ func (c *Client) open(ctx context.Context, address string) (*conn, error) {
 func (cn *conn) start(ctx context.Context, credentials *SASL) error {
 	config := sarama.NewConfig()
 	config.ClientID = cn.client.opts.ClientID
-	config.Version = sarama.MaxVersion
+	// From Kafka 3.9 on, sarama begins with version 4 of ApiVersions, at which Azure Event Hubs resets the connection.
+	config.Version = sarama.V3_8_0_0
 	config.Net.Proxy.Enable = true
 	config.Net.Proxy.Dialer = &cn.socket
 	// Sarama keeps this response to itself, and needs it only for the login.
@@ -107,34 +108,49 @@ func (cn *conn) start(ctx context.Context, credentials *SASL) error {
 		if credentials != nil && cn.socket.key != kmsg.SASLAuthenticate { // the login has panicked
 			return errUndecodable
 		}
+		config.Version = sarama.MaxVersion // sarama rejects the requests of a newer Kafka than this
 		return cn.negotiate()
 	})
 }
 
 // negotiate asks for the versions that the broker supports (KIP-35), and for its features.
 func (cn *conn) negotiate() error {
-	request := &sarama.ApiVersionsRequest{ClientSoftwareName: DefaultClientID, ClientSoftwareVersion: "0"}
-	for _, request.Version = range []int16{3, 0} {
-		response, err := cn.broker.ApiVersions(request)
-		if err != nil {
-			return err
-		}
-		// Brokers before Kafka 2.4 do not know version 3, and say so in version 0.
-		if response.ErrorCode == kerr.UnsupportedVersion.Code {
-			continue
-		}
-
-		cn.versions = make(map[int16]sarama.ApiVersionsResponseKey, len(response.ApiKeys))
-		for _, k := range response.ApiKeys {
-			cn.versions[k.ApiKey] = k
-		}
-		cn.features = make(map[string]int16, len(response.FinalizedFeatures))
-		for _, f := range response.FinalizedFeatures {
-			cn.features[f.Name] = f.MaxVersionLevel
-		}
-		return nil
+	const firstWithFeatures = 3
+	response, err := cn.askVersions(firstWithFeatures)
+	// Brokers before Kafka 2.4 do not know that version, and say so in version 0.
+	if err == nil && response.ErrorCode == kerr.UnsupportedVersion.Code {
+		response, err = cn.askVersions(oldestOffered(versionsOf(response)))
 	}
-	return ErrUnsupported
+	if err != nil {
+		return err
+	}
+	if response.ErrorCode == kerr.UnsupportedVersion.Code {
+		return ErrUnsupported
+	}
+
+	cn.versions = versionsOf(response)
+	cn.features = make(map[string]int16, len(response.FinalizedFeatures))
+	for _, f := range response.FinalizedFeatures {
+		cn.features[f.Name] = f.MaxVersionLevel
+	}
+	return nil
+}
+
+func (cn *conn) askVersions(version int16) (*sarama.ApiVersionsResponse, error) {
+	return cn.broker.ApiVersions(&sarama.ApiVersionsRequest{Version: version, ClientSoftwareName: DefaultClientID, ClientSoftwareVersion: "0"})
+}
+
+func versionsOf(response *sarama.ApiVersionsResponse) map[int16]sarama.ApiVersionsResponseKey {
+	versions := make(map[int16]sarama.ApiVersionsResponseKey, len(response.ApiKeys))
+	for _, k := range response.ApiKeys {
+		versions[k.ApiKey] = k
+	}
+	return versions
+}
+
+// oldestOffered returns the oldest version of ApiVersions itself, or 0 if the broker does not say. Not every platform offers 0.
+func oldestOffered(versions map[int16]sarama.ApiVersionsResponseKey) int16 {
+	return versions[kmsg.ApiVersions.Int16()].MinVersion
 }
 
 // roundTrip sends a message in the newest version that both sides know, but at least in minVersion,

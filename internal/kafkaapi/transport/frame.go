@@ -7,7 +7,6 @@ import (
 	"io"
 	"time"
 
-	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -48,7 +47,7 @@ const frameID = 1 << 30
 func (cn *conn) exchange(request kmsg.Request) ([]byte, error) {
 	if cn.login != nil {
 		// Sarama renews a session (KIP-368) only before a request of its own.
-		if _, err := cn.broker.ApiVersions(&sarama.ApiVersionsRequest{}); err != nil {
+		if _, err := cn.askVersions(oldestOffered(cn.versions)); err != nil {
 			return nil, err
 		}
 	}
