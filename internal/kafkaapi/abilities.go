@@ -44,6 +44,10 @@ type Abilities struct {
 	// HasZooKeeper: it has the requests of Apache Kafka with ZooKeeper. That adds partitions, and assigns those of a
 	// new topic, only on running brokers.
 	HasZooKeeper bool
+	// HasKRaft: it has the features of KRaft since Kafka 3.3.
+	HasKRaft bool
+	// HasConstraints: it can place a new topic by a constraint that the provider does not know, as Confluent Server does.
+	HasConstraints bool
 
 	// validatesTopics: it honours validate_only for new topics and partitions. validatesConfigs: it does for
 	// configs and quotas. validatesBrokers: it does for the configs of brokers, which Redpanda stores.
@@ -73,6 +77,8 @@ func (c *Client) Abilities() Abilities {
 		RejectsLikeKafka:    c.transport.IsKRaft() || zooKeeper,
 		AssignsToFenced:     kRaft,
 		HasZooKeeper:        zooKeeper,
+		HasKRaft:            c.transport.IsKRaft(),
+		HasConstraints:      c.transport.IsConfluentServer(),
 		validatesTopics:     c.transport.IsKRaft() || zooKeeper || electsItself,
 		validatesConfigs:    !previewOfKRaft,
 		validatesBrokers:    c.transport.IsKRaft() || zooKeeper,

@@ -9,8 +9,13 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/IBM/sarama"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
+
+// ErrNoDefaultCounts means that a new topic leaves a count to the cluster, and the cluster's default is not known.
+var ErrNoDefaultCounts = errors.New("the provider could not read the cluster's default numbers of partitions and replicas")
 
 func (t NewTopic) usesDefaultCounts() bool {
 	return t.Assignment == nil && (t.Partitions == 0 || t.ReplicationFactor == 0)
@@ -32,13 +37,18 @@ func (c *Client) WithDefaultCounts(ctx context.Context, t NewTopic) (NewTopic, e
 	}
 
 	defaults, err := c.ValidateTopic(ctx, t)
-	if errors.Is(err, ErrNotAuthorized) {
+	switch {
+	// With a constraint, no check would notice if the controller's default has fewer replicas than the brokers'.
+	case c.Abilities().HasConstraints, errors.Is(err, ErrNotValidated), err == nil && (defaults.Partitions <= 0 || defaults.ReplicationFactor <= 0):
+		defaults, err = c.defaultCounts(ctx)
+	case errors.Is(err, ErrNotAuthorized):
 		return c.withDefaultCountsOfStandIn(ctx, t, err)
 	}
-	if errors.Is(err, ErrNotValidated) || err == nil && (defaults.Partitions <= 0 || defaults.ReplicationFactor <= 0) {
-		defaults, err = c.defaultCounts(ctx)
+
+	if t = t.withCountsOf(defaults); err == nil && t.usesDefaultCounts() {
+		err = ErrNoDefaultCounts
 	}
-	return t.withCountsOf(defaults), err
+	return t, err
 }
 
 // withDefaultCountsOfStandIn is WithDefaultCounts for a principal that may not create the topic. It returns denied if
@@ -76,15 +86,27 @@ func (c *Client) defaultCounts(ctx context.Context) (NewTopic, error) {
 // createWithCounts creates topics on a cluster that does not know default counts in requests. It
 // sends those of the controller.
 func (c *Client) createWithCounts(ctx context.Context, todo []creation) ([]error, error) {
-	// Without the defaults, the request fails as unsupported.
-	defaults, _ := c.defaultCounts(ctx)
+	if err := c.checkOffered(ctx, opCreateTopics); err != nil {
+		return nil, err
+	}
+
+	defaults, _ := c.defaultCounts(ctx) // a topic that has its counts does not need them
 	todo = slices.Clone(todo)
 	for i, t := range todo {
 		todo[i].NewTopic = t.withCountsOf(defaults)
 	}
-	response, err := transport.Send(ctx, c.transport, creationRequest(todo))
-	if err != nil {
-		return nil, err
+
+	var response *sarama.CreateTopicsResponse
+	if complete := slices.DeleteFunc(slices.Clone(todo), creation.usesDefaultCounts); len(complete) > 0 {
+		var err error
+		if response, err = transport.Send(ctx, c.transport, creationRequest(complete)); err != nil {
+			return nil, err
+		}
 	}
-	return c.creationWriter().errors(todo, response), nil
+	return convert(todo, func(t creation) error {
+		if t.usesDefaultCounts() {
+			return ErrNoDefaultCounts
+		}
+		return creationError(t, 0, response)
+	}), nil
 }

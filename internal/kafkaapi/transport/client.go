@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/net/proxy"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/batching"
@@ -176,4 +177,10 @@ func (c *Client) Offers(key, version int16) bool {
 }
 
 // IsKRaft reports whether the cluster works without ZooKeeper: it then has the feature metadata.version (KIP-778).
-func (c *Client) IsKRaft() bool { return c.Features()["metadata.version"] > 0 }
+func (c *Client) IsKRaft() bool { return c.Features()["metadata.version"] > 0 || c.IsConfluentServer() }
+
+// IsConfluentServer reports whether the cluster is Confluent Server with KRaft, which has a feature of its own in place of
+// metadata.version. Its levels have another scale. A cluster without DescribeQuorum is not known to act like KRaft.
+func (c *Client) IsConfluentServer() bool {
+	return c.Features()["confluent.metadata.version"] > 0 && c.Offers(kmsg.DescribeQuorum.Int16(), 0)
+}

@@ -121,10 +121,11 @@ func createdOnDownBrokers(s snapshot) diag.Diagnostics {
 }
 
 // aroundDownBrokers gives a new topic replica lists while a broker is down, because Kafka would use that broker even
-// if others are enough. It returns the topic as it is if the cluster or its policy rejects lists.
+// if others are enough. It returns the topic as it is if the cluster or its policy rejects lists, or if lists could
+// override a placement constraint.
 func (p *Part) aroundDownBrokers(ctx context.Context, counts kafkaapi.NewTopic, d declaration) kafkaapi.NewTopic {
 	brokers, _, err := p.kafka.CachedBrokers(ctx)
-	if err != nil || len(fenced(brokers)) == 0 || !p.kafka.Abilities().AcceptsReplicaLists {
+	if err != nil || len(fenced(brokers)) == 0 || !p.kafka.Abilities().AcceptsReplicaLists || p.kafka.Abilities().HasConstraints {
 		return counts
 	}
 

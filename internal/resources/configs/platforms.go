@@ -56,9 +56,7 @@ func (p *Part) noteAdded(r Request, current []kafkaapi.Config, declared []string
 // Since Kafka 3.8, a KRaft broker that restarts before its next snapshot can keep those under the topic's name. The
 // controller does not have them, whereas it has a config that a gateway adds to the request.
 func (p *Part) isLeftOver(r Request, key string) bool {
-	cluster := p.Run.Kafka.Abilities()
-	hasKRaft := cluster.RejectsLikeKafka && !cluster.HasZooKeeper
-	return hasKRaft && slices.Contains(r.Inherited, key) && slices.Contains(risk.RetentionKeys(), key) && !p.patterns(r.Plan).Match(key)
+	return p.Run.Kafka.Abilities().HasKRaft && slices.Contains(r.Inherited, key) && slices.Contains(risk.RetentionKeys(), key) && !p.patterns(r.Plan).Match(key)
 }
 
 func warnLeftOver(topic kafkaapi.Entity, keys []string, own map[string]configset.Entry) diag.Diagnostics {

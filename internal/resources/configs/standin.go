@@ -63,7 +63,7 @@ func (o *operation) validateAsStandIn(ctx context.Context, change configset.Chan
 	after.Configs = change.AppliedTo(before.Configs)
 
 	_, err := o.Run.Kafka.ValidateStandIn(ctx, after)
-	if errors.Is(err, kafkaapi.ErrInvalidReplicas) || errors.Is(err, kafkaapi.ErrUnsupported) {
+	if errors.Is(err, kafkaapi.ErrInvalidReplicas) || errors.Is(err, kafkaapi.ErrNoDefaultCounts) {
 		// Too few brokers are up for the default factor, or a cluster before Kafka 2.4 does not show it.
 		before.ReplicationFactor, after.ReplicationFactor = 1, 1
 		_, err = o.Run.Kafka.ValidateStandIn(ctx, after)

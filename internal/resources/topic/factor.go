@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -32,6 +33,13 @@ func (r *Resource) validateNewFactor(ctx context.Context, change assignment.Chan
 		validated, _ = r.run.Kafka.ValidateStandIn(ctx, standIn)
 	}
 	return declaredTopic{Name: change.Topic, Replicas: change.Config}.checkCounts(0, int32(validated.ReplicationFactor))
+}
+
+// hasConstraint reports whether Confluent Server takes the replicas of a new topic from a constraint. It rejects a
+// replication factor beside one.
+func hasConstraint(t riskcheck.NewTopic) bool {
+	const key = "confluent.placement.constraints"
+	return t.Declared[key] != "" || t.Effective[key] != ""
 }
 
 // checkDefaultFactor reports a new topic that declares no replicas and gets fewer than the brokers' default. With KRaft,

@@ -78,10 +78,12 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 	} else if lacksFactor {
 		replicas = t.Replicas.ReplicaCount(0)
 	}
-	diags.Append(r.checkDefaultFactor(ctx, t, replicas)...)
 
 	change := t.Request().Config.NewTopic(t.Name)
 	change.Effective, change.Replicas = planned.Configs, replicas
+	if !hasConstraint(change) {
+		diags.Append(r.checkDefaultFactor(ctx, t, replicas)...)
+	}
 	return append(diags, r.run.CheckRisks(ctx, change)...)
 }
 
@@ -215,6 +217,9 @@ func (r *Resource) rejection(ctx context.Context, t declaredTopic, replaced form
 		return r.configs.Rejection(ctx, t.Request(), summary, err, asWarning)
 	case errors.Is(err, kafkaapi.ErrInvalidTopic):
 		return diag.NewAttributeErrorDiagnostic(path.Root("name"), summary, detail)
+	case errors.Is(err, kafkaapi.ErrNoDefaultCounts):
+		return diag.NewErrorDiagnostic(fmt.Sprintf("Topic %q needs its counts", t.Name),
+			diagnostics.Explain(err, "Set both partitions and replication_factor; nothing was written."))
 	case assignment.IsTooManyPartitions(err):
 		return diag.NewAttributeErrorDiagnostic(at, fmt.Sprintf("Too many new partitions for topic %q", t.Name),
 			diagnostics.Explain(err, assignment.TooManyPartitionsRemedy(err)))
