@@ -44,7 +44,7 @@ func Explain(err error, remedy string, secrets ...string) string {
 	case own != "":
 		remedy = own
 	case remedy == "" && errors.Is(err, kafkaapi.ErrUnsupported):
-		remedy = "Upgrade Kafka, or remove this from the configuration."
+		remedy = "Upgrade Kafka, or use the tools of your platform."
 	case remedy == "":
 		remedy = "Run it again. If the error persists, check the logs of the brokers."
 	}

@@ -57,7 +57,7 @@ func explain(err error, secrets []string) string {
 	remedy := ""
 	switch {
 	case errors.Is(err, kafkaapi.ErrUnsupported):
-		remedy = "The cluster does not support this request, so the provider cannot manage these configs. Remove the resource from the configuration."
+		remedy = "The cluster does not support this request, so the provider cannot manage these configs. Use the tools of your platform."
 	case notShown != nil && notShown.hasReset:
 		remedy = "Declare the value that you want for only this instance, and apply. Unlike a reset, that replaces a value that only " +
 			"a broker has kept, such as that of a deleted topic. If the platform sets a config itself, add it to unmanaged_keys. Otherwise check the broker, and apply again."
