@@ -19,6 +19,8 @@ type Loss struct {
 	Topic string
 	// State is needed if NeedsState says so.
 	State State
+	// InApply says that the check precedes a write of an apply.
+	InApply bool
 
 	causes []cause
 	// deletesTopic says that the only cause is the deletion of the topic.
@@ -187,7 +189,7 @@ func (c cause) firstKept(p Partition) int64 {
 // large. Kafka never deletes more bytes, because it keeps a segment if the log would be below the limit without it.
 func (r reach) firstWithinSize(p Partition) int64 {
 	count, size := float64(p.End-p.Start), float64(p.Bytes)
-	if p.Bytes < 0 && r.batchBytes <= 0 {
+	if p.Bytes < 0 && (r.batchBytes <= 0 || r.isSizeLocal) {
 		return p.End
 	}
 	if p.Bytes < 0 {
@@ -236,7 +238,10 @@ func (l Loss) recordFindings(records Records) []Finding {
 	if l.hasUnknown() && len(findings) > 0 && !findings[0].IsNote() {
 		findings[0] = l.notChecked(findings[0].Risk, Reason{Text: l.whyUnknown})
 	}
-	if len(findings) == 0 || findings[0].IsNote() {
+	switch isFound := len(findings) > 0 && !findings[0].IsNote(); {
+	case !isFound && l.mayExceedUnseen(records):
+		findings = append(l.withResets(records, nil), l.notChecked(UnreadDataLoss, onlyLocalSizes))
+	case !isFound:
 		findings = l.withResets(records, findings)
 	}
 	if !records.GroupsNotRead.IsSet() {

@@ -21,6 +21,7 @@
 //	returning.go     removed configs that the restart of a broker can bring back
 //	records.go       facts about records, and counts from them; unread.go: which of them groups have not read
 //	dataloss.go      data_loss and unread_data_loss of a topic, and defaults.go at each of its brokers
+//	localsizes.go    a size limit where the reported sizes leave out tiered storage
 //	writes.go        facts about the latest records of a topic
 //	replacement.go   what other resources have declared for a topic that is replaced
 //	keyorder.go      key_order, and the outage if the keys are those of an internal topic

@@ -70,7 +70,7 @@ func IsIgnoredOnBroker(key string, broker Values) bool {
 func LayerKeys() []string { return slices.Clone(layerKeys) }
 
 var layerKeys = slices.Compact(slices.Sorted(slices.Values(
-	slices.Concat(Keys(Names()...), LimitKeys(), slices.Collect(maps.Keys(brokerKeys))),
+	slices.Concat(Keys(Names()...), LimitKeys(), slices.Collect(maps.Keys(brokerKeys)), []string{ConfluentTiering}),
 )))
 
 // Edit is the planned change of one level. Its keys are names for topics.

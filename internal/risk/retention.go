@@ -24,6 +24,9 @@ const (
 	uncleanElection    = "unclean.leader.election.enable"
 )
 
+// ConfluentTiering is the config for the tiered storage of Confluent Server.
+const ConfluentTiering = "confluent.tier.enable"
+
 // RetentionKeys returns the configs that say how long Kafka keeps a record: both retentions and the cleanup policy.
 func RetentionKeys() []string { return []string{cleanupPolicy, retentionBytes, retentionMs} }
 
@@ -40,6 +43,8 @@ type reach struct {
 	dropsKeys bool
 	// batchBytes is the most that one offset can take, 0 if it is unknown. It is for bySize in tiered storage.
 	batchBytes int64
+	// isSizeLocal says that the size of a log may leave out tiered storage, and that no request shows how much is there.
+	isSizeLocal bool
 }
 
 type criterion int
@@ -72,10 +77,10 @@ func smallerRetention(c ConfigChange) (Effect, bool) {
 	was, will := c.retention(retentionBytes)
 	effect := Effect{
 		Reason: "Kafka deletes the oldest records of each partition that is larger.",
-		reach:  reach{by: bySize, limit: will, some: true},
+		reach:  reach{by: bySize, limit: will, some: true, isSizeLocal: configset.IsTrue(c.was(ConfluentTiering))},
 	}
 
-	if c.isTiered() {
+	if c.isTiered() || effect.reach.isSizeLocal {
 		effect.Reason += " The limit includes tiered storage."
 		effect.reach.batchBytes, _ = configset.Integer(c.was(maxMessageBytes))
 	}

@@ -41,7 +41,7 @@ func (f *Facts) AllTopicConfigs(ctx context.Context) (own map[string]risk.Values
 		options := kafkaapi.DescribeConfigsOptions{Keys: risk.LayerKeys()}
 		for _, topic := range f.kafka.DescribeConfigs(ctx, topicEntities(names), options) {
 			if topic.Err == nil {
-				found.own[topic.Entity.Name] = topic.OwnValues()
+				found.own[topic.Entity.Name] = ownValues(topic)
 			} else if !errors.Is(topic.Err, kafkaapi.ErrUnknownTopic) {
 				found.notRead = cmp.Or(found.notRead, notRead(topic.Err))
 			}
@@ -49,6 +49,17 @@ func (f *Facts) AllTopicConfigs(ctx context.Context) (own map[string]risk.Values
 		return found
 	})
 	return found.own, found.notRead
+}
+
+// ownValues counts Confluent's tiering as a topic's own even if it is inherited, because brokers have another name for it.
+func ownValues(topic kafkaapi.EntityConfigs) risk.Values {
+	own := topic.OwnValues()
+	for _, config := range topic.Configs {
+		if config.Name == risk.ConfluentTiering {
+			own[config.Name] = config.Value
+		}
+	}
+	return own
 }
 
 func topicEntities(names []string) []kafkaapi.Entity {

@@ -27,6 +27,7 @@ func judgeLoss(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
 }
 
 func judgeRecords(ctx context.Context, f *Facts, loss risk.Loss) []risk.Finding {
+	loss.InApply = f.settings.IsApply
 	if loss.NeedsState() {
 		loss.State = stateIn(ctx, f, loss.Topic)
 	}

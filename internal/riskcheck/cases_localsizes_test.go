@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MPL-2.0
+
+package riskcheck
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
+)
+
+const confluentTiering = "confluent.tier.enable=true"
+
+// Each topic has 10 records, of which the brokers report 1,000 bytes.
+func TestSizeLimitWithOnlyLocalSizes(t *testing.T) {
+	limit := func(bytes string) Change { return setTopic("orders", "retention.bytes="+bytes) }
+	own := given{topic("orders", confluentTiering+" max.message.bytes=1000", records(10, day))}
+	inherited := given{topic("orders", "", records(10, day)), filesHave(confluentTiering)}
+	stop := want{unchecked("unread_data_loss:orders", "only the local size", "tools of your platform")}
+	inApply := func(c *fakeCluster) { c.settings.IsApply = true }
+
+	for name, s := range map[string]scenario{
+		"the topic turns tiering on":   {given: own, change: limit("5000"), want: stop},
+		"the brokers turn it on":       {given: inherited, change: limit("5000"), want: stop},
+		"a default of the cluster":     {given: inherited, change: setDefault("log.retention.bytes=5000"), want: stop},
+		"a plan with a generous limit": {given: own, change: limit("10000"), want: stop},
+
+		"an apply with records that can exceed it": {given: own.and(inApply), change: limit("9999"), want: stop},
+		"an apply with records that cannot":        {given: own.and(inApply), change: limit("10000")},
+
+		"the local size proves a loss": {given: own, change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
+		"the records are larger than the topic accepts now": {
+			given:  given{topic("orders", confluentTiering+" max.message.bytes=70", records(10, day))},
+			change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")},
+		},
+		"no records":       {given: given{topic("orders", confluentTiering)}, change: limit("5000")},
+		"tiering is off":   {given: given{topic("orders", "confluent.tier.enable=false", records(10, day))}, change: limit("5000")},
+		"a higher limit":   {given: given{topic("orders", confluentTiering+" retention.bytes=2000", records(10, day))}, change: limit("5000")},
+		"a limit of age":   {given: own, change: setTopic("orders", "retention.ms=518400000")},
+		"a move that fits": {given: given{ordersOn23(confluentTiering), brokerHas(1, "log.retention.bytes=5000")}, change: away(1, 2)},
+		"a move that loses records": {
+			given:  given{ordersOn23(confluentTiering), brokerHas(1, "log.retention.bytes=1000")},
+			change: away(1, 2), want: want{harm("data_loss:orders", "10 records")},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cluster := s.given.cluster()
+			s.want.check(t, slices.DeleteFunc(Check(t.Context(), cluster.facts(), cluster.planned(s.change)), risk.Finding.IsNote))
+		})
+	}
+}
