@@ -5,6 +5,7 @@ package risk
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
@@ -101,6 +102,20 @@ func (c *ACLChanges) recordCreate(acl ACL, isInState bool) ACLChange {
 func (c *ACLChanges) isReplaced(acl ACL) bool {
 	_, isGivenUp := c.givenUp[acl]
 	return !isGivenUp
+}
+
+// isUnknown reports whether a changed ACL, or the one that takes its place, is not known until the apply.
+func (c *ACLChanges) isUnknown(acl ACL) bool {
+	successor := c.Leaving[acl]
+	return !acl.isKnown() || successor != ACL{} && !successor.isKnown()
+}
+
+// withoutUnknown returns a copy that has only the removals and Denies that are known.
+func (c *ACLChanges) withoutUnknown() *ACLChanges {
+	known := *c
+	known.Leaving, known.denies = maps.Clone(c.Leaving), slices.DeleteFunc(slices.Clone(c.denies), c.isUnknown)
+	maps.DeleteFunc(known.Leaving, func(acl, _ ACL) bool { return c.isUnknown(acl) })
+	return &known
 }
 
 // WithoutRepeated leaves out the risks that an earlier change has reported with the same ID and title. A retired application

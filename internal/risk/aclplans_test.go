@@ -123,6 +123,53 @@ func TestRandomChangesOfACLsHaveTheSameRisksInEveryOrder(t *testing.T) {
 	}
 }
 
+func TestRandomChangesOfACLsFindTheSameOutagesBesideUnreadFacts(t *testing.T) {
+	unknown := []string{"", "+Deny a All Topic ?", "+? b Read Group billing", "+Deny * ? Topic orders"}
+	for seed := range uint64(4000) {
+		p := newRandomPlan(seed)
+		if change := unknown[seed%4]; change != "" {
+			p.changes = append(p.changes, change)
+		}
+		if len(p.changes) > 3 {
+			continue
+		}
+
+		byVerdict := map[bool][]string{}
+		for _, order := range orders(p.changes) {
+			verdict := strings.Fields(verdicts(p.findings(order, seed%8 < 5)))
+			byVerdict[slices.Contains(verdict, "outage:orders")] = order
+		}
+		if len(byVerdict) > 1 {
+			t.Errorf("Seed %d, %v: %q stops, and %q does not", seed, p, byVerdict[true], byVerdict[false])
+		}
+	}
+}
+
+func TestUnknownACLHidesNoOutageThatOthersProve(t *testing.T) {
+	const topic, group, other = "Allow app Read Topic orders", "Allow app Read Group billing", "Allow two Read Topic orders"
+	const unknownDeny, toUnknownGroup = "+Deny app All Topic ?", group + " > Allow app Read Group ?"
+
+	for name, c := range map[string]struct {
+		acls, plan []string
+		isFound    bool
+	}{
+		"a removal and an unknown Deny":   {[]string{topic, group}, []string{"-" + topic, unknownDeny}, true},
+		"a removal and an unknown update": {[]string{topic, group}, []string{"-" + topic, toUnknownGroup}, true},
+		"a Deny and an unknown update":    {[]string{topic, group}, []string{"+Deny app Read Topic ord+", toUnknownGroup}, true},
+		"only unknown changes":            {[]string{topic, group}, []string{unknownDeny, toUnknownGroup}, false},
+		"the unknown change decides": {
+			[]string{topic, group, other, "Allow two Read Group billing"}, []string{"-" + other, toUnknownGroup}, false,
+		},
+	} {
+		for _, order := range orders(c.plan) {
+			got := strings.Fields(verdicts(outagesOf(clusterWith(terraform, c.acls...), Use{Topic: "orders", Group: "billing"}, order...)))
+			if slices.Contains(got, "outage:orders") != c.isFound || !slices.Contains(got, "outage:orders?") {
+				t.Errorf("%s: %q has the verdicts %q", name, order, got)
+			}
+		}
+	}
+}
+
 // The rules compare ACLs with each other, and Permits compares them with one client like a broker.
 func TestNoClientLosesAccessWithoutAMessage(t *testing.T) {
 	losses := 0

@@ -2,7 +2,10 @@
 
 package risk
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Name is a kind of harm. Users write it in fail_on_risks and accept_risks.
 type Name string
@@ -104,6 +107,28 @@ func NotChecked(name Name, object, question string, reason Reason) Finding {
 
 // IsNotChecked reports whether NotChecked made the finding.
 func (f Finding) IsNotChecked() bool { return f.isNotChecked }
+
+// isFound reports whether the finding is a risk that was checked.
+func (f Finding) isFound() bool { return !f.IsNote() && !f.isNotChecked }
+
+// OncePerID returns the notes, and one risk for each ID: the first that was found, or else the first that was not checked.
+// The result is sorted by object.
+func OncePerID(findings []Finding) []Finding {
+	var once []Finding
+	indexes := map[string]int{}
+	for _, f := range findings {
+		switch i, isRepeated := indexes[f.ID()]; {
+		case f.IsNote() || !isRepeated:
+			indexes[f.ID()] = len(once)
+			once = append(once, f)
+		case f.isFound() && !once[i].isFound():
+			once[i] = f
+		}
+	}
+
+	slices.SortStableFunc(once, func(a, b Finding) int { return strings.Compare(a.Object, b.Object) })
+	return once
+}
 
 // AsNote returns the note that takes the place of a finding of NotChecked, for a check that passes without its facts.
 func (f Finding) AsNote() Finding {

@@ -110,27 +110,28 @@ func (f ACLFacts) Threats(change ACLChange, changes *ACLChanges) []Threat {
 // an outage only if all principals but administrators lose the access that they have now, and a note if some do.
 func (f ACLFacts) Outages(t Threat, uses []Use, changes *ACLChanges) []Finding {
 	var findings, notes []Finding
-	reported := map[string]bool{}
+	reported := map[string]Finding{}
 
 	hit, guessed := f.hitBy(t, slices.Concat(uses, changes.guessed), changes), changes.addGuesses(uses)
 	for i, use := range slices.Concat(hit, guessed) {
-		if reported[use.Topic] && !use.HasNoMembers {
+		if reported[use.Topic].isFound() && !use.HasNoMembers {
 			continue
 		}
 		switch finding, found := f.judgeUse(t.changed, use, changes); {
 		case !found, finding.IsNote() && i >= len(hit):
+		case finding.IsNote() && reported[use.Topic].IsNotChecked() && !use.HasNoMembers:
 		case use.hidesIDs() && t.ResourceType != "TransactionalID": // the change of the ID's ACL has that note
 		case finding.IsNote():
 			notes = append(notes, finding)
 		default:
-			findings, reported[use.Topic] = append(findings, finding), true
+			findings, reported[use.Topic] = append(findings, finding), finding
 		}
 	}
 
 	if len(findings) > 0 { // no risk names a group without members
 		notes = slices.DeleteFunc(notes, func(note Finding) bool { return note.Object == "" })
 	}
-	return append(findings, changes.firstNotes(t, notes)...)
+	return append(OncePerID(findings), changes.firstNotes(t, notes)...)
 }
 
 // addGuesses records and returns the uses that come from the ACLs of a changed principal, because brokers show neither
@@ -197,10 +198,14 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 		return Finding{}, false
 	}
 
-	isUnknown := slices.ContainsFunc(got.causes, func(acl ACL) bool {
-		successor := changes.Leaving[acl]
-		return !acl.isKnown() || successor != (ACL{}) && !successor.isKnown()
-	})
+	// The known changes may prove the outage alone, as they do if Terraform plans them before an unknown one.
+	isUnknown := slices.ContainsFunc(got.causes, changes.isUnknown)
+	if isUnknown && !changes.isUnknown(changed) {
+		if finding, _ := f.judgeUse(changed, use, changes.withoutUnknown()); finding.isFound() {
+			return finding, true
+		}
+	}
+
 	question := fmt.Sprintf("whether a change of ACLs stops the clients of topic %q", use.Topic)
 	if changes.areLogins {
 		question = fmt.Sprintf("whether a deleted credential stops the clients of topic %q", use.Topic)

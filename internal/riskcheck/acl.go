@@ -104,9 +104,7 @@ func (f *Facts) outages(ctx context.Context, facts risk.ACLFacts, threats []risk
 		findings = append(findings, facts.Outages(threat, uses, changes)...)
 		unlock()
 	}
-
-	slices.SortStableFunc(findings, func(a, b risk.Finding) int { return cmp.Compare(a.Object, b.Object) })
-	return slices.CompactFunc(findings, func(a, b risk.Finding) bool { return !a.IsNote() && a.ID() == b.ID() })
+	return risk.OncePerID(findings)
 }
 
 // aclExposures reads the offsets only of topics that lose their last ACL, and none on a closed cluster.

@@ -15,7 +15,9 @@ func aclCases() map[string]cases {
 		"the lockouts by an ACL":                      merged(lockoutCases(), doubtfulFirstACLCases()),
 		"the last ACL of a topic or the cluster":      exposureCases(),
 		"the gap between a deleted ACL and a new one": gapCases(),
-		"the applications that need an ACL":           merged(consumerCases(), withoutMembersCases(), producerCases(), streamsACLCases(), transactionCases()),
+		"the applications that need an ACL": merged(
+			consumerCases(), withoutMembersCases(), producerCases(), streamsACLCases(), transactionCases(), foundBesideUnreadCases(false),
+		),
 	}
 }
 

@@ -41,7 +41,7 @@ func loginCases() map[string]cases {
 		return want{harm("outage:orders", texts...).without("deletes the ACL")}
 	}
 
-	return map[string]cases{"the applications that lose their only login": merged(openLoginCases(), cases{
+	return map[string]cases{"the applications that lose their only login": merged(openLoginCases(), foundBesideUnreadCases(true), cases{
 		harm: scenarios{
 			"a producer": {given: producer, change: deleted, want: stops("lose their login", `credential of "User:app"`, "declare it again")},
 			"a consumer": {given: reader.and(groups(consumer("app", "orders"))), change: deleted, want: stops(`Group "app"`, "stop the application")},

@@ -65,6 +65,9 @@ func openLoginCases() cases {
 				given: closed.and(acls("Allow * All Topic *", "Deny * All Topic orders")), earlier: first, change: deleted, unsent: nothing,
 			},
 			"a group with its own user": {given: read.and(acls("Allow shop Read Group shop")), earlier: first, change: deleted, unsent: []request{readWrites}},
+			"a consumer of a topic that is not open": {
+				given: open.and(idle, topic("payroll", ""), acls("Allow shop Read Topic payroll"), groups(consumer("shop", "payroll"))), earlier: first, change: deleted,
+			},
 			"only brokers write": {
 				given: open.and(idle, topic("__consumer_offsets", "", records(1, time.Minute))), earlier: first, change: deleted,
 			},
