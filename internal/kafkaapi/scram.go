@@ -69,6 +69,17 @@ func (c *Client) AllScramCredentials(ctx context.Context) (map[ScramCredential]i
 	return all, nil
 }
 
+// ScramLookup returns the number of iterations of a credential, 0 if it does not exist, or the error of its user.
+type ScramLookup func(ScramCredential) (int32, error)
+
+// ScramSnapshot is AllScramCredentials for callers that ask about single users, and do not need the others.
+func (c *Client) ScramSnapshot(ctx context.Context) (ScramLookup, error) {
+	listed, err := c.scram.one.Get(ctx, listingMaxAge)
+	return func(credential ScramCredential) (int32, error) {
+		return listed[credential].iterations, listed[credential].err
+	}, err
+}
+
 // SetScramCredential creates a credential, or replaces its password and iterations. It returns when
 // all live brokers list it.
 func (c *Client) SetScramCredential(ctx context.Context, credential ScramCredential, iterations int32, password string) error {

@@ -24,7 +24,7 @@ type cluster interface {
 	DescribeConfigs(ctx context.Context, entities []kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) []kafkaapi.EntityConfigs
 	PrefetchedConfigs(ctx context.Context, entity kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) kafkaapi.EntityConfigs
 	AllACLs(ctx context.Context) ([]kafkaapi.ACL, error)
-	AllScramCredentials(ctx context.Context) (map[kafkaapi.ScramCredential]int32, error)
+	ScramSnapshot(ctx context.Context) (kafkaapi.ScramLookup, error)
 	AllQuotas(ctx context.Context) (allQuotas, error)
 
 	TopicNames(ctx context.Context) ([]string, error)

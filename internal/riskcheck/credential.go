@@ -34,9 +34,15 @@ type Credential struct {
 	Err error
 }
 
-// Credentials returns the iterations of all SCRAM credentials. It shares its request with the refresh.
-func (f *Facts) Credentials(ctx context.Context) (map[kafkaapi.ScramCredential]int32, error) {
-	return f.credentials.Get(func() (map[kafkaapi.ScramCredential]int32, error) { return f.kafka.AllScramCredentials(ctx) })
+// HasCredential reports whether Kafka has a SCRAM credential. It shares its request with the refresh, and ignores the
+// errors of other users.
+func (f *Facts) HasCredential(ctx context.Context, credential kafkaapi.ScramCredential) (bool, error) {
+	lookup, err := f.credentials.Get(func() (kafkaapi.ScramLookup, error) { return f.kafka.ScramSnapshot(ctx) })
+	if err != nil {
+		return false, err
+	}
+	iterations, err := lookup(credential)
+	return iterations > 0, err
 }
 
 func (c Credential) principal() string { return "User:" + c.User }

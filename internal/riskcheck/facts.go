@@ -29,7 +29,7 @@ type Facts struct {
 
 	aclChanges       plannedACLs
 	acls             lazy.Cell[listedACLs]
-	credentials      lazy.Cell[map[kafkaapi.ScramCredential]int32]
+	credentials      lazy.Cell[kafkaapi.ScramLookup]
 	aclUnprotected   lazy.Cell[risk.ACLFacts]
 	aclDefault       lazy.Cell[risk.ACLFacts]
 	groupUses        lazy.Cell[[]risk.Use]

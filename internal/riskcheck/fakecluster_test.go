@@ -30,6 +30,8 @@ type fakeCluster struct {
 	credentials      map[kafkaapi.ScramCredential]int32
 	quotas           allQuotas
 	transactions     []kafkaapi.Transaction
+	// damagedUser has an error in the list of credentials.
+	damagedUser string
 
 	dialect       kafkaapi.ACLDialect
 	configDialect kafkaapi.ConfigDialect
@@ -154,11 +156,13 @@ func (c *fakeCluster) AllACLs(context.Context) ([]kafkaapi.ACL, error) {
 	return c.acls, c.send(readACLs)
 }
 
-func (c *fakeCluster) AllScramCredentials(context.Context) (map[kafkaapi.ScramCredential]int32, error) {
-	if err := c.send(readCredentials); err != nil {
-		return nil, err
-	}
-	return c.credentials, nil
+func (c *fakeCluster) ScramSnapshot(context.Context) (kafkaapi.ScramLookup, error) {
+	return func(credential kafkaapi.ScramCredential) (int32, error) {
+		if credential.User == c.damagedUser {
+			return 0, &kafkaapi.Error{Code: -1, CodeName: "UNKNOWN_SERVER_ERROR"}
+		}
+		return c.credentials[credential], nil
+	}, c.send(readCredentials)
 }
 
 func (c *fakeCluster) AllQuotas(context.Context) (allQuotas, error) {

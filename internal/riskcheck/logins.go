@@ -65,7 +65,7 @@ func (c Credentials) judgeDeletion(ctx context.Context, f *Facts) []risk.Finding
 	}
 
 	facts, reason, _ := f.ACLs(ctx)
-	existing, err := f.Credentials(ctx)
+	exists, err := f.HasCredential(ctx, c.Deleted)
 	if reason = cmp.Or(reason, notRead(err)); reason.IsSet() {
 		return []risk.Finding{risk.LoginNotRead(user, reason)}
 	}
@@ -73,9 +73,10 @@ func (c Credentials) judgeDeletion(ctx context.Context, f *Facts) []risk.Finding
 	stays := func(mechanism kafkaapi.Mechanism) bool {
 		credential := kafkaapi.ScramCredential{User: user, Mechanism: mechanism}
 		_, isDeleted := deleted.credentials.Load(credential)
-		return existing[credential] > 0 && !isDeleted
+		has, _ := f.HasCredential(ctx, credential) // all mechanisms of a user have the same error
+		return has && !isDeleted
 	}
-	if existing[c.Deleted] == 0 || stays(kafkaapi.MechanismScramSHA256) || stays(kafkaapi.MechanismScramSHA512) {
+	if !exists || stays(kafkaapi.MechanismScramSHA256) || stays(kafkaapi.MechanismScramSHA512) {
 		return nil
 	}
 

@@ -17,6 +17,12 @@ const stopsOrders = "outage:orders"
 // only users that may write to it.
 func withProducers(t *testing.T, users ...string) (*acctest.Terraform, []*acctest.Resource) {
 	t.Helper()
+	return producersOf(t, withRecord(t), users...)
+}
+
+// withRecord returns a fake broker whose topic orders has a new record.
+func withRecord(t *testing.T) *kfake.Cluster {
+	t.Helper()
 	cluster := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
 	t.Cleanup(cluster.Close)
 	listAllUsers(cluster)
@@ -29,7 +35,11 @@ func withProducers(t *testing.T, users ...string) (*acctest.Terraform, []*acctes
 	if err := client.ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
+	return cluster
+}
 
+func producersOf(t *testing.T, cluster *kfake.Cluster, users ...string) (*acctest.Terraform, []*acctest.Resource) {
+	t.Helper()
 	tf := acctest.New(t, values{"bootstrap_servers": cluster.ListenAddrs()})
 	var credentials []*acctest.Resource
 	for _, user := range users {

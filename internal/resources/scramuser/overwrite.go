@@ -141,9 +141,9 @@ func (r *Resource) recheckCreate(ctx context.Context, config, plan model) diag.D
 		return nil
 	}
 
-	existing, err := r.Run.ApplyFacts().Recent().Credentials(ctx)
+	exists, err := r.Run.ApplyFacts().Recent().HasCredential(ctx, plan.credential())
 	switch {
-	case errors.Is(err, kafkaapi.ErrNotAuthorized), err == nil && existing[plan.credential()] == 0:
+	case errors.Is(err, kafkaapi.ErrNotAuthorized), err == nil && !exists:
 		return nil
 	case err != nil:
 		return diag.Diagnostics{r.Failed("write", plan, err, runstate.NothingWritten)}
