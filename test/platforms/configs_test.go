@@ -170,7 +170,7 @@ func (h harness) withRecords(t *testing.T, config configs) *acctest.Resource {
 
 func TestSizeLimitStopsWithoutSizes(t *testing.T) {
 	for _, platform := range []platformprofile.Profile{
-		platformprofile.ConfluentCloud, platformprofile.MSKServerless, platformprofile.WarpStream,
+		platformprofile.ConfluentCloud, platformprofile.ConfluentServer, platformprofile.MSKServerless, platformprofile.WarpStream,
 	} {
 		t.Run(platform.Name, func(t *testing.T) {
 			h := newHarness(t, platform)

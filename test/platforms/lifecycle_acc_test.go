@@ -25,8 +25,10 @@ import (
 type limits struct {
 	// twoReplicas is a new topic with two replicas, oneReplica a reassignment from three replicas to one.
 	twoReplicas, oneReplica failure
-	// segmentBytes is an update that sets segment.bytes.
-	segmentBytes          failure
+	// noCounts is a new topic without a replication factor.
+	noCounts failure
+	// config is each update of a config, and segmentBytes one that sets segment.bytes.
+	config, segmentBytes  failure
 	acl, quota, scramUser failure
 	// readBrokers says that an export lacks the configs of brokers.
 	readBrokers bool
@@ -47,13 +49,15 @@ var limitsOf = map[string]limits{
 		oneReplica:  failure{apply: "CLUSTER_AUTHORIZATION_FAILED"},
 	},
 	platformprofile.EventHubs.Name: {
+		noCounts: failure{apply: "Set both partitions and replication_factor"}, config: unsupported,
 		acl: unsupported, quota: unsupported, scramUser: unsupported, readBrokers: true, checkGroups: true,
 	},
 	platformprofile.GoogleManagedKafka.Name: {segmentBytes: failure{plan: "segment.bytes"}},
 	platformprofile.MSKServerless.Name: {
-		oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, acl: unsupported, readBrokers: true,
+		oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, readBrokers: true,
+		acl: unsupported, quota: unsupported, scramUser: unsupported,
 	},
-	platformprofile.Redpanda.Name:   {twoReplicas: failure{plan: "odd number"}, scramUser: unsupported},
+	platformprofile.Redpanda.Name:   {twoReplicas: failure{plan: "odd number"}},
 	platformprofile.WarpStream.Name: {oneReplica: unsupported, quota: unsupported, scramUser: unsupported},
 }
 
@@ -66,8 +70,9 @@ func TestAccLifeCycle(t *testing.T) {
 			topic := h.Resource("kafka_topic")
 			config := h.declare(configs{"retention.ms": "604800001"})
 			h.expectFailure(t, topic, config.With("replication_factor", 2), cannot.twoReplicas)
+			h.expectFailure(t, topic, config, cannot.noCounts)
 
-			if cannot.oneReplica != (failure{}) {
+			if cannot.oneReplica != (failure{}) || cannot.noCounts != (failure{}) {
 				config["replication_factor"] = 3
 			}
 			h.settle(t, topic, config)
@@ -77,11 +82,15 @@ func TestAccLifeCycle(t *testing.T) {
 			}
 			h.Cluster.ProduceAged(t, h.topic, 0, 20, 72*time.Hour)
 
-			h.expectLoss(t, topic, config.With("config", configs{"retention.ms": "86400000"}), cannot)
-			config = config.With("config", configs{"retention.ms": "604800002"})
-			h.settle(t, topic, config)
-			if got := h.Configs(acctest.Topic(h.topic))["retention.ms"]; got != "604800002" {
-				t.Errorf("retention.ms is %q after the update", got)
+			longer := config.With("config", configs{"retention.ms": "604800002"})
+			h.expectFailure(t, topic, longer, cannot.config)
+			if cannot.config == (failure{}) {
+				h.expectLoss(t, topic, config.With("config", configs{"retention.ms": "86400000"}), cannot)
+				config = longer
+				h.settle(t, topic, config)
+				if got := h.Configs(acctest.Topic(h.topic))["retention.ms"]; got != "604800002" {
+					t.Errorf("retention.ms is %q after the update", got)
+				}
 			}
 
 			config = config.With("partitions", 3)

@@ -6,7 +6,12 @@ import (
 	"context"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/fakebroker"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/platformprofile"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -30,10 +35,40 @@ func newHarness(t *testing.T, platform platformprofile.Profile) harness {
 
 	h := harness{acctest.NewHarness(t, testbed.Shared(t)), testbed.UniqueName(t)}
 	h.Requests.Imitate(platform)
+	logIn(h.Terraform, platform)
 
 	admin := h.Cluster.Admin(t)
 	t.Cleanup(func() { _, _ = admin.DeleteTopic(context.WithoutCancel(t.Context()), h.topic) })
 	return h
+}
+
+// onFake returns a provider that connects to an imitated platform in front of four fake brokers with KRaft.
+func onFake(t *testing.T, platform testbed.Platform) (*acctest.Terraform, *testbed.Recorder) {
+	t.Helper()
+	t.Parallel()
+
+	fake := kfake.MustCluster(kfake.NumBrokers(4), kfake.BrokerConfigs(configs{"default.replication.factor": "3"}))
+	t.Cleanup(fake.Close)
+	release := kversion.V4_0_0()
+	release.SetMaxKeyVersion(int16(kmsg.DescribeQuorum), 0)
+	fakebroker.Offer(fake, release, func(response *kmsg.ApiVersionsResponse) {
+		response.FinalizedFeatures = []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "metadata.version", MaxVersionLevel: 25}}
+	})
+
+	requests := testbed.RecordFake(t, fake.ListenAddrs())
+	requests.Imitate(platform)
+	return acctest.New(t, values{"bootstrap_servers": requests.BootstrapServers()}), requests
+}
+
+func needsLogin(platform platformprofile.Profile) bool {
+	return platform.Name == platformprofile.EventHubs.Name || platform.Name == platformprofile.MSKServerless.Name
+}
+
+// logIn gives the provider a login if the platform needs one. With a login, sarama sends the first request itself.
+func logIn(tf *acctest.Terraform, platform platformprofile.Profile) {
+	if needsLogin(platform) {
+		tf.Provider["sasl"] = values{"mechanism": "PLAIN", "username": "terraform", "password": acctest.SecretPrefix + "login"}
+	}
 }
 
 // declare returns the configuration of a kafka_topic.

@@ -11,7 +11,7 @@ import (
 
 // The proxy also imitates the ACLs of a plan user.
 func TestStandInNeverExists(t *testing.T) {
-	mayIgnoreValidateOnly := []string{platformprofile.EventHubs.Name, platformprofile.WarpStream.Name}
+	mayIgnoreValidateOnly := []string{platformprofile.MSKServerless.Name, platformprofile.WarpStream.Name}
 
 	for _, platform := range platformprofile.All {
 		t.Run(platform.Name, func(t *testing.T) {
@@ -20,6 +20,11 @@ func TestStandInNeverExists(t *testing.T) {
 			h.ImitatePlanUser(true)
 
 			h.Plan(h.Resource("kafka_topic"), h.declare(valid)).Diagnostics.NoErrors(t)
+			if cannot := limitsOf[platform.Name].config; cannot != (failure{}) {
+				h.Plan(h.Resource("kafka_topic_config"), values{"topic": existing, "config": valid}).Diagnostics.Errors().Expect(t, cannot.plan)
+				h.ExpectNoStandIn()
+				return
+			}
 			for _, topic := range []string{existing, h.topic} {
 				h.Plan(h.Resource("kafka_topic_config"), values{"topic": topic, "config": valid}).Diagnostics.NoErrors(t)
 			}
