@@ -177,7 +177,7 @@ func (a access) impactOf(use Use) impact {
 	needs := use.needs(a.Dialect)
 
 	var worst impact
-	for _, hosts := range a.hostSets(use) {
+	for _, hosts := range a.hostSets(use, needs) {
 		if found := a.impactAt(needs, hosts); len(worst.causes) == 0 || found.isTotal() {
 			worst = found
 		}
@@ -196,9 +196,9 @@ func (a access) impactOf(use Use) impact {
 
 // hostSets returns the possible hosts of each client of a use. Each known host has a client. Otherwise it is on one
 // of the hosts, and all of them must lose.
-func (a access) hostSets(use Use) [][]string {
+func (a access) hostSets(use Use, needs []need) [][]string {
 	if len(use.Hosts) == 0 {
-		return [][]string{a.hosts(use.needs(a.Dialect))}
+		return [][]string{a.hosts(needs)}
 	}
 	return slices.Collect(slices.Chunk(use.Hosts, 1))
 }

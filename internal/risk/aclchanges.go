@@ -28,9 +28,7 @@ type ACLChanges struct {
 	declared, created map[ACL]bool
 	// denies has the new Denies.
 	denies []ACL
-	// areLogins says that the removals stand for deleted credentials: see LoginThreats.
-	areLogins bool
-	// withoutLogin has the principals of those credentials, and keepers the searches of keepsLogin.
+	// withoutLogin has the principals of deleted credentials, and keepers the searches of keepsLogin.
 	withoutLogin map[string]bool
 	keepers      map[useKey]*keeperSearch
 
@@ -103,6 +101,9 @@ func (c *ACLChanges) isReplaced(acl ACL) bool {
 	_, isGivenUp := c.givenUp[acl]
 	return !isGivenUp
 }
+
+// areLogins reports whether the removals stand for deleted credentials: see LoginThreats.
+func (c *ACLChanges) areLogins() bool { return len(c.withoutLogin) > 0 }
 
 // isUnknown reports whether a changed ACL, or the one that takes its place, is not known until the apply.
 func (c *ACLChanges) isUnknown(acl ACL) bool {

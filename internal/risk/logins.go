@@ -26,7 +26,7 @@ const keepLogin = "If the user must stay, declare it again. A job that runs with
 // LoginThreats records the loss of a user's last credential as the removal of all its Allows, and returns the threats
 // for Outages. logins must have no changes of real ACLs, because the rules about those would count the Allows as deleted.
 func (f ACLFacts) LoginThreats(principal string, logins *ACLChanges) []Threat {
-	logins.areLogins, logins.withoutLogin[principal] = true, true
+	logins.withoutLogin[principal] = true
 
 	var removals []ACLChange
 	for _, acl := range slices.SortedFunc(slices.Values(f.byPrincipal[principal]), compareACLs) {
@@ -84,7 +84,8 @@ func (f ACLFacts) keepsLogin(use Use, logins *ACLChanges) bool {
 }
 
 func (a access) newKeeperSearch(use Use) *keeperSearch {
-	needs, hostSets := use.needs(a.Dialect), a.hostSets(use)
+	needs := use.needs(a.Dialect)
+	hostSets := a.hostSets(use, needs)
 
 	var possibleCauses []ACL // one for each scope
 	for _, n := range needs {

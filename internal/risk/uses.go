@@ -152,7 +152,7 @@ func (f ACLFacts) hitBy(t Threat, uses []Use, changes *ACLChanges) []Use {
 	var hit []Use
 	for _, use := range uses {
 		applies := func(n need) bool { return t.scope().covers(n.resource) }
-		if changes.areLogins && f.keepsLogin(use, changes) || !slices.ContainsFunc(use.needs(f.Dialect), applies) {
+		if changes.areLogins() && f.keepsLogin(use, changes) || !slices.ContainsFunc(use.needs(f.Dialect), applies) {
 			continue
 		}
 		if f.Unprotected != Open && (access{f.Authorizer, changes, false}).isCause(t.changed, use) ||
@@ -207,7 +207,7 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 	}
 
 	question := fmt.Sprintf("whether a change of ACLs stops the clients of topic %q", use.Topic)
-	if changes.areLogins {
+	if changes.areLogins() {
 		question = fmt.Sprintf("whether a deleted credential stops the clients of topic %q", use.Topic)
 	}
 	object := use.Topic
@@ -233,7 +233,7 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 		return NotChecked(Outage, object, question, f.Reason.With(use.Seen+" "+plan)), true
 	case dependsOnDefault:
 		return doubt(use, plan, "The result depends on allow.everyone.if.no.acl.found, whose value the brokers hide."), true
-	case changes.areLogins:
+	case changes.areLogins():
 		return lostLogin(use, plan, got), true
 	default:
 		return lostAccess(use, plan, got), true
@@ -276,7 +276,7 @@ func describePrincipal(principal string) string {
 // describeCauses returns one sentence that names the first changes.
 func describeCauses(causes []ACL, changes *ACLChanges) string {
 	const named = 3
-	if changes.areLogins {
+	if changes.areLogins() {
 		return describeLogins(causes)
 	}
 

@@ -35,7 +35,7 @@ func (r *Resource) checkRisks(ctx context.Context, config, plan, state model, pr
 		change.Overwritten = r.overwritten(ctx, planned)
 	}
 
-	// An unknown name may stay the same, and checkUpdate stops for one that Kafka has.
+	// An unknown name may stay the same, and after a refresh, checkUpdate stops for one that Kafka has.
 	isTakeover := change.Overwritten.Change == risk.OtherPassword && change.Overwritten.Err == nil
 	if planned != state.credential() && !plan.id().IsUnknown() && !isTakeover {
 		change.Deleted, change.MustGoOn = state.credential(), planned.User != "" && r.Run.Command.MayBeApply()

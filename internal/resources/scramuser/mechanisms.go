@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
@@ -32,10 +33,10 @@ func (r *Resource) checkOtherMechanism(ctx context.Context, plan model, former k
 	}
 
 	name := risk.Overwrite
-	if slices.Contains(r.Run.Kafka.Identity(ctx).Names, other.User) || slices.Contains(r.Run.ProtectedPrincipals, "User:"+other.User) {
+	if self := (risk.Self{Names: r.Run.Kafka.Identity(ctx).Names, Protected: r.Run.ProtectedPrincipals}); slices.Contains(self.Users(), other.User) {
 		name = risk.Lockout
 	}
-	id := other.User + "|" + string(other.Mechanism)
+	id := identity{Username: plan.Username, Mechanism: types.StringValue(string(other.Mechanism))}.id().ValueString()
 	return r.Run.ReportInPlan(risk.Harm(name, "credential/"+other.User, fmt.Sprintf("Apply may replace the existing password of %q", id), fmt.Sprintf(
 		"The cluster has %s, and this instance creates one for %s. The cluster is not known to be Apache Kafka, and Redpanda keeps "+
 			"only one credential for each user. Clients with the present one could then no longer log in. "+

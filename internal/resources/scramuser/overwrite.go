@@ -102,9 +102,7 @@ func (r *Resource) checkUpdate(ctx context.Context, config, plan, state model, p
 	switch {
 	case hasNoSign && isImported && (r.Run.Kafka == nil || r.Run.ChecksRisks()):
 		finding := r.firstPassword(config, plan)
-		finding.Detail += " To keep the present password, let no resource store a new one, " +
-			"and declare neither password, password_wo nor password_wo_version for this instance. " +
-			"If an interrupted apply wrote this password, accept the risk."
+		finding.Detail += " To keep the present password, " + declareNoPassword + " If an interrupted apply wrote this password, accept the risk."
 		diags.Append(r.Run.Report(finding)...)
 	case onlyIterations && (!config.PasswordWO.IsNull() || isRewritten):
 		diags.Append(r.Run.ReportInPlan(r.otherIterations(config, plan, state))...)

@@ -317,7 +317,7 @@ func TestFirstPasswordOfAnImportedCredentialStops(t *testing.T) {
 		{"password_wo": "canary-next", "scram_iterations": 5000},
 	} {
 		tf.Plan(importAlice(t, tf), ofAlice(config)).Diagnostics.Stop(t, overwritesAlice).
-			Expect(t, "let no resource store a new one", "declare neither password, password_wo nor password_wo_version", "interrupted apply")
+			Expect(t, "let no resource store a new one", "declare no password, password_wo or password_wo_version", "interrupted apply")
 	}
 
 	t.Log("An import without a password passes, and so does an update that writes none.")
