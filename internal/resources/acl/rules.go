@@ -158,7 +158,7 @@ func checkHost(at path.Path, host string) diag.Diagnostic {
 // rangeHasNoEffect is the warning for a cluster that compares an address range as if it were one address.
 func rangeHasNoEffect(host string) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root("acl_host"), "Address range in an ACL has no effect", fmt.Sprintf(
-		"Address ranges need metadata.version 4.4-IV1 (Kafka 4.4), and this cluster has an older one. Until then, %q matches no address. "+
+		"Address ranges need metadata.version 4.4-IV1 (Kafka 4.4), and this cluster does not report that level. Until then, %q matches no address. "+
 			"Set one IP address for each ACL, or upgrade the cluster first.", host))
 }
 
