@@ -23,7 +23,7 @@ func TestAccTopicThroughTerraform(t *testing.T) {
 				login = `sasl = { mechanism = "PLAIN", username = "terraform", password = "any" }`
 			}
 
-			apply := func(partitions int, retention, summary string) {
+			apply := func(partitions int32, retention, summary string) {
 				t.Helper()
 				w.Write("main.tf", cli.ProviderBlock(h.Requests.BootstrapServers(), login)+fmt.Sprintf(`
 resource "kafka_topic" "test" {

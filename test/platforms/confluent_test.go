@@ -63,7 +63,7 @@ func TestConstraintMayAskForFewerReplicasThanTheDefault(t *testing.T) {
 		"none":            {stops: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tf, _ := onFake(t, withController{Profile: platformprofile.ConfluentServer, inherited: c.inherited})
+			tf, _ := onFake(t, withController{Profile: platformprofile.ConfluentServer, inherited: c.inherited}, 3)
 
 			said := tf.Plan(tf.Resource("kafka_topic"), values{"name": "orders", "partitions": 1, "config": c.config}).Diagnostics
 			if c.stops {
@@ -85,14 +85,14 @@ func TestWhoChoosesTheBrokersWhileOneIsDown(t *testing.T) {
 		"Confluent Server": {platform: platformprofile.ConfluentServer, config: values{"replication_factor": 2}},
 		"a constraint":     {platform: platformprofile.ConfluentServer, config: values{"config": configs{constraintKey: constraint}}},
 		"a declared assignment": {
-			platform: platformprofile.ConfluentServer, config: values{"assignment": [][]int{{0, 1}}}, wantReplicas: 2,
+			platform: platformprofile.ConfluentServer, config: values{"assignment": values{"0": []int32{0, 1}}}, wantReplicas: 2,
 		},
 		"a declared placement has the default of the brokers": {
-			platform: platformprofile.ConfluentServer, config: values{"placement": values{"brokers": []int{0, 1, 3}}}, wantReplicas: 3,
+			platform: platformprofile.ConfluentServer, config: values{"placement": values{"brokers": []int32{0, 1, 3}}}, wantReplicas: 3,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tf, requests := onFake(t, withController{Profile: c.platform, isBrokerDown: true})
+			tf, requests := onFake(t, withController{Profile: c.platform, isBrokerDown: true}, 4)
 			tf.Apply(tf.Resource("kafka_topic"), c.config.With("name", "orders").With("partitions", 1)).NoErrors(t)
 
 			create, _ := requests.Writes()[0].Body.(*kmsg.CreateTopicsRequest)

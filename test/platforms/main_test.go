@@ -42,12 +42,12 @@ func newHarness(t *testing.T, platform platformprofile.Profile) harness {
 	return h
 }
 
-// onFake returns a provider that connects to an imitated platform in front of four fake brokers with KRaft.
-func onFake(t *testing.T, platform testbed.Platform) (*acctest.Terraform, *testbed.Recorder) {
+// onFake returns a provider that connects to an imitated platform in front of fake brokers with KRaft.
+func onFake(t *testing.T, platform testbed.Platform, brokers int) (*acctest.Terraform, *testbed.Recorder) {
 	t.Helper()
 	t.Parallel()
 
-	fake := kfake.MustCluster(kfake.NumBrokers(4), kfake.BrokerConfigs(configs{"default.replication.factor": "3"}))
+	fake := kfake.MustCluster(kfake.NumBrokers(brokers), kfake.BrokerConfigs(configs{"default.replication.factor": "3"}))
 	t.Cleanup(fake.Close)
 	release := kversion.V4_0_0()
 	release.SetMaxKeyVersion(int16(kmsg.DescribeQuorum), 0)

@@ -12,11 +12,11 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
-// The recorder fails the test for a request or a version that the platform does not offer. The data source sends a frame.
+// The recorder fails the test for a request or a version that the platform does not offer.
 func TestProviderSendsOnlyWhatIsOffered(t *testing.T) {
 	for _, platform := range []platformprofile.Profile{platformprofile.EventHubs, platformprofile.MSKServerless} {
 		t.Run(platform.Name, func(t *testing.T) {
-			tf, requests := onFake(t, platform)
+			tf, requests := onFake(t, platform, 1)
 			logIn(tf, platform)
 
 			r, config := tf.Resource("kafka_topic"), values{"name": "orders", "partitions": 1, "replication_factor": 1}
@@ -48,9 +48,9 @@ func TestProfilesNoticeWhatTheyDoNotOffer(t *testing.T) {
 }
 
 func TestCreateWithoutDefaultCountsNamesBoth(t *testing.T) {
-	tf, requests := onFake(t, platformprofile.EventHubs)
+	tf, requests := onFake(t, platformprofile.EventHubs, 1)
 
-	said := tf.Apply(tf.Resource("kafka_topic"), values{"name": "orders", "partitions": 1}).Errors().One(t)
+	said := tf.ApplyPlan(tf.Plan(tf.Resource("kafka_topic"), values{"name": "orders", "partitions": 1})).One(t)
 	said.Expect(t, `"orders"`, "Set both partitions and replication_factor")
 	if said.Contains("not supported") || len(requests.Writes()) > 0 {
 		t.Errorf("%s\n%s", said, requests)
@@ -59,7 +59,7 @@ func TestCreateWithoutDefaultCountsNamesBoth(t *testing.T) {
 
 // For a kafka_topic, that advice would plan the deletion of the topic.
 func TestClusterThatCannotChangeConfigsDoesNotAdviseARemoval(t *testing.T) {
-	tf, _ := onFake(t, platformprofile.EventHubs)
+	tf, _ := onFake(t, platformprofile.EventHubs, 1)
 	r, config := tf.Resource("kafka_topic"), values{"name": "orders", "partitions": 1, "replication_factor": 1, "config": configs{}}
 	tf.Apply(r, config).NoErrors(t)
 
