@@ -11,7 +11,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 go_version=$(sed -n 's/^go //p' go.mod)
-minimum_java=17
+minimum_java=25
 temporary="" # directory, if apt is used
 
 # Reports whether a program is there and recent enough.
@@ -31,7 +31,7 @@ describe() {
   case $1 in
     go) echo "Go $go_version or later (https://go.dev/dl)" ;;
     gcc) echo "a C compiler (gcc)" ;;
-    java) echo "Java $minimum_java or later" ;;
+    java) echo "JDK $minimum_java or later (https://adoptium.net)" ;;
     mvn) echo "Maven" ;;
     gpg) echo "GnuPG" ;;
     kerberos) echo "MIT Kerberos" ;;
@@ -44,7 +44,7 @@ packages() {
   case $1 in
     go) ;; # install_go
     gcc) printf '%s\n' gcc libc6-dev ;;
-    java) echo default-jre-headless ;;
+    java) ;; # install_java
     mvn) echo maven ;;
     ps) echo procps ;;
     ip) echo iproute2 ;;
@@ -107,6 +107,17 @@ install_go() {
   ln -sf "/usr/lib/go-${package//[!0-9.]/}/bin/"{go,gofmt} /usr/local/bin/
 }
 
+# Installs a JDK, because Maven compiles the brokers' plug-ins. Debian 12 has no package of this
+# version, so there it comes from conda-forge if micromamba is installed.
+install_java() {
+  local prefix=/usr/local/lib/openjdk-$minimum_java
+  apt_get install -y --no-install-recommends "openjdk-$minimum_java-jdk-headless" && return
+
+  micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "openjdk=$minimum_java" \
+    < /dev/null >> "$temporary/log" 2>&1 9>&- || return
+  ln -sf "$prefix/lib/jvm/bin/"{java,javac,keytool} /usr/local/bin/
+}
+
 find_missing "$@"
 [ "${#missing[@]}" -gt 0 ] || exit 0
 if ! command -v apt-get > /dev/null || [ "$(id -u)" -ne 0 ]; then
@@ -125,6 +136,7 @@ trap 'rm -rf "$temporary"' EXIT
 chmod 755 "$temporary" # apt downloads as a user of its own
 dpkg --configure -a < /dev/null >> "$temporary/log" 2>&1 9>&- || true # if an earlier installation was interrupted
 apt_get update || true
+! [[ " ${missing[*]} " = *" java "* ]] || install_java || true # before Maven, whose package would add an older Java
 mapfile -t wanted < <(for program in "${missing[@]}"; do packages "$program"; done)
 [ "${#wanted[@]}" -eq 0 ] || apt_get install -y --no-install-recommends "${wanted[@]}" || true
 ! [[ " ${missing[*]} " = *" go "* ]] || install_go || true

@@ -16,5 +16,5 @@
 // [Cluster.HoldOutOfSync] make replicas of a running broker unhealthy, until [Cluster.Repair].
 // [Cluster.StartProducer] shows whether an acknowledged record is lost meanwhile.
 //
-// The package needs Linux or macOS, Java 17 or later, and Maven. The provider must not import it.
+// The package needs Linux or macOS, Java 25 or later, and Maven. The provider must not import it.
 package testbed

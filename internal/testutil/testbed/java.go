@@ -13,7 +13,7 @@ import (
 	"strconv"
 )
 
-const minimumJava = 17
+const minimumJava = 25
 
 var javaVersion = regexp.MustCompile(`version "(\d+)`)
 
@@ -23,7 +23,7 @@ func findJava(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("%s=none allows no Java: unset it, or begin the test with testbed.NeedsJava", EnvWay)
 	}
 
-	install := fmt.Sprintf("install a Java runtime, version %d or later (for example openjdk-17-jdk-headless), or set JAVA_HOME", minimumJava)
+	install := fmt.Sprintf("install a JDK, version %d or later (for example openjdk-%[1]d-jdk-headless), or set JAVA_HOME", minimumJava)
 	java := filepath.Join(os.Getenv("JAVA_HOME"), "bin", "java")
 	if os.Getenv("JAVA_HOME") == "" {
 		found, err := exec.LookPath("java")

@@ -148,7 +148,7 @@ func TestOneLineSaysWhatToInstall(t *testing.T) {
 		env  []string
 		want string
 	}{
-		"no java, no docker": {[]string{"PATH=" + empty, "JAVA_HOME="}, "install a Java runtime, version 17 or later"},
+		"no java, no docker": {[]string{"PATH=" + empty, "JAVA_HOME="}, "install a JDK, version 25 or later"},
 		"no mvn":             {[]string{"PATH=" + onlyJava, "JAVA_HOME="}, "install Apache Maven"},
 		"docker wanted":      {[]string{"PATH=" + onlyJava, "TESTBED=docker"}, "install and start Docker"},
 		"wrong JAVA_HOME":    {[]string{"PATH=" + empty, "JAVA_HOME=" + empty}, "or set JAVA_HOME"},
