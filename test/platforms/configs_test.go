@@ -83,16 +83,21 @@ func TestAddedConfigStays(t *testing.T) {
 	for _, c := range []struct {
 		platform   platformprofile.Profile
 		key, value string
+		validates  bool
 	}{
-		{platformprofile.AutoMQ, "min.insync.replicas", "1"},
-		{platformprofile.MSKServerless, "segment.bytes", "134217728"},
+		{platformprofile.AutoMQ, "min.insync.replicas", "1", true},
+		{platformprofile.MSKServerless, "segment.bytes", "134217728", false},
 	} {
 		t.Run(c.platform.Name+"/kafka_topic", func(t *testing.T) {
 			h := newHarness(t, c.platform)
 			r := h.Resource("kafka_topic")
-			for _, compression := range []string{"zstd", "gzip"} {
+			for i, compression := range []string{"zstd", "gzip"} {
 				config := h.declare(configs{"compression.type": compression})
-				h.Apply(r, config).None(t)
+				said := h.Apply(r, config)
+				if i == 0 && !c.validates {
+					said = said.BesidesWarning(t, "Kafka did not validate this plan")
+				}
+				said.None(t)
 				h.ExpectConfigs(acctest.Topic(h.topic), configs{"compression.type": compression, c.key: c.value})
 				h.Empty(r, config)
 			}
@@ -192,10 +197,10 @@ func TestResetOfARetentionStopsWithHiddenBrokerConfigs(t *testing.T) {
 	h := newHarness(t, platformprofile.MSKServerless)
 	r := h.withRecords(t, configs{"retention.ms": "86400000"})
 
-	stop := h.Plan(r, h.declare(configs{})).Diagnostics.Stop(t, "data_loss:"+h.topic)
-	stop.Expect(t, "an inherited value is unknown", "Declare the config")
-	if strings.Contains(stop.Detail, "DESCRIBE_CONFIGS") {
-		t.Errorf("The error asks for a grant that cannot help: %s", stop)
+	stops := h.Plan(r, h.declare(configs{})).Diagnostics.Errors()
+	stops.Expect(t, "Risk: data_loss:"+h.topic, "an inherited value is unknown", "Declare the config")
+	if strings.Contains(stops.String(), "DESCRIBE_CONFIGS") {
+		t.Errorf("The error asks for a grant that cannot help: %s", stops)
 	}
 
 	h.Apply(r, h.declare(configs{"retention.ms": "604800000"})).None(t)

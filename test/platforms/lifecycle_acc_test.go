@@ -54,7 +54,7 @@ var limitsOf = map[string]limits{
 	},
 	platformprofile.GoogleManagedKafka.Name: {segmentBytes: failure{plan: "segment.bytes"}},
 	platformprofile.MSKServerless.Name: {
-		oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, readBrokers: true,
+		oneReplica: unsupported, segmentBytes: failure{plan: "segment.bytes"}, readBrokers: true, checkGroups: true,
 		acl: unsupported, quota: unsupported, scramUser: unsupported,
 	},
 	platformprofile.Redpanda.Name:   {twoReplicas: failure{plan: "odd number"}},
