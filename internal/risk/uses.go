@@ -198,7 +198,7 @@ func (f ACLFacts) judgeUse(changed ACL, use Use, changes *ACLChanges) (_ Finding
 		return Finding{}, false
 	}
 
-	// The known changes may prove the outage alone, as they do if Terraform plans them before an unknown one.
+	// The known changes may prove the outage alone. Terraform could have planned them before the unknown ones.
 	isUnknown := slices.ContainsFunc(got.causes, changes.isUnknown)
 	if isUnknown && !changes.isUnknown(changed) {
 		if finding, _ := f.judgeUse(changed, use, changes.withoutUnknown()); finding.isFound() {

@@ -40,7 +40,7 @@ func (p withController) Imitate(e *testbed.Exchange) {
 	testbed.OnResponse(e, func(response *kmsg.CreateTopicsResponse) {
 		for i, topic := range response.Topics {
 			if !slices.ContainsFunc(topic.Configs, func(c kmsg.CreateTopicsResponseTopicConfig) bool { return c.Name == constraintKey }) {
-				response.Topics[i].Configs = append(topic.Configs, kmsg.CreateTopicsResponseTopicConfig{Name: constraintKey, Value: &p.inherited})
+				response.Topics[i].Configs = append(response.Topics[i].Configs, kmsg.CreateTopicsResponseTopicConfig{Name: constraintKey, Value: &p.inherited})
 			}
 		}
 	})

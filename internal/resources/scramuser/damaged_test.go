@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// damage makes a broker describe only these users, as one with ZooKeeper does: the list of all users has percent-encoded
+// damage makes a broker describe only these users, like one with ZooKeeper: the list of all users has percent-encoded
 // names, and a damaged credential gives an error for its user.
 func damage(cluster *kfake.Cluster, intact, damaged string) {
 	cluster.ControlKey(int16(kmsg.DescribeUserSCRAMCredentials), func(request kmsg.Request) (kmsg.Response, error, bool) {

@@ -64,7 +64,7 @@ func placesByConstraint() imitation {
 		testbed.OnResponse(e, func(response *kmsg.CreateTopicsResponse) {
 			for i, topic := range response.Topics {
 				if constraint := constraints[topic.Topic]; constraint != nil && topic.ErrorCode == 0 {
-					response.Topics[i].Configs = append(topic.Configs, createdTopicConfig{
+					response.Topics[i].Configs = append(response.Topics[i].Configs, createdTopicConfig{
 						Name: constraintKey, Value: constraint, Source: int8(kmsg.ConfigSourceDynamicTopicConfig),
 					})
 					if !request.ValidateOnly {
@@ -105,7 +105,7 @@ func describesTopicConfig(e *testbed.Exchange, key string, source kmsg.ConfigSou
 			})
 			value, has := valueOf(resource.ResourceName)
 			if has && isAsked && resource.ResourceType == kmsg.ConfigResourceTypeTopic && resource.ErrorCode == 0 {
-				response.Resources[i].Configs = append(resource.Configs, describedConfig{Name: key, Value: &value, Source: source})
+				response.Resources[i].Configs = append(response.Resources[i].Configs, describedConfig{Name: key, Value: &value, Source: source})
 			}
 		}
 	})
