@@ -156,7 +156,7 @@ func TestBadArguments(t *testing.T) {
 		{"reassignment_json_encode", []any{object{"orders": object{"0": ids(1, 1)}}}, "assignments", "topic orders: Broker 1 is listed twice"},
 		{"reassignment_json_decode", []any{`{"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[1,null]}]}`}, "json", "topic a: partition 0 has null"},
 		{"reassignment_json_decode", []any{"Heading\n{\"partitions\":[\n{},]}"}, "json", "line 3, column 4"},
-		{"reassignment_json_decode", []any{`{"partitions":[{"replicas":["1"]}]}`}, "json", `line 1, column 31: "partitions.replicas" needs a whole number`},
+		{"reassignment_json_decode", []any{`{"partitions":[{"replicas":["1"]}]}`}, "json", `line 1, column 31: "partitions.0.replicas.0" needs a whole number`},
 		{"reassignment_json_decode", []any{`{"partitions":[{"topic":"a\n::error::b"}]}`}, "json", "topic a ::error::b"},
 		{"reassignment_json_decode", []any{""}, "json", "no JSON object"},
 		{"reassignment_json_decode", []any{`{"version":1,"partitions":[`}, "json", "the text ends too early"},
