@@ -54,18 +54,24 @@ func (p withController) Imitate(e *testbed.Exchange) {
 func TestConstraintMayAskForFewerReplicasThanTheDefault(t *testing.T) {
 	for name, c := range map[string]struct {
 		config    values
+		isUnknown bool
 		inherited string
 		stops     bool
 	}{
 		"declared":        {config: values{constraintKey: constraint}},
 		"unknown at plan": {config: values{constraintKey: acctest.Unknown}},
+		"unknown names":   {isUnknown: true},
 		"inherited":       {inherited: constraint},
 		"none":            {stops: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tf, _ := onFake(t, withController{Profile: platformprofile.ConfluentServer, inherited: c.inherited}, 3)
 
-			said := tf.Plan(tf.Resource("kafka_topic"), values{"name": "orders", "partitions": 1, "config": c.config}).Diagnostics
+			topic := values{"name": "orders", "partitions": 1, "config": c.config}
+			if c.isUnknown {
+				topic["config"] = acctest.Unknown
+			}
+			said := tf.Plan(tf.Resource("kafka_topic"), topic).Diagnostics
 			if c.stops {
 				said.Stop(t, "outage:orders").Expect(t, "fewer replicas than the brokers' default")
 			} else {

@@ -35,11 +35,11 @@ func (r *Resource) validateNewFactor(ctx context.Context, change assignment.Chan
 	return declaredTopic{Name: change.Topic, Replicas: change.Config}.checkCounts(0, int32(validated.ReplicationFactor))
 }
 
-// hasConstraint reports whether Confluent Server takes the replicas of a new topic from a constraint. It rejects a
+// mayHaveConstraint reports whether Confluent Server may take the replicas of a new topic from a constraint. It rejects a
 // replication factor beside one.
-func hasConstraint(t riskcheck.NewTopic) bool {
+func (r *Resource) mayHaveConstraint(t riskcheck.NewTopic) bool {
 	const key = "confluent.placement.constraints"
-	return t.Declared[key] != "" || t.Effective[key] != ""
+	return t.Declared[key] != "" || t.Effective[key] != "" || t.IsUnknown && r.run.Kafka.Abilities().HasConstraints
 }
 
 // checkDefaultFactor reports a new topic that declares no replicas and gets fewer than the brokers' default. With KRaft,

@@ -81,7 +81,7 @@ func (r *Resource) validate(ctx context.Context, t declaredTopic, replaced forme
 
 	change := t.Request().Config.NewTopic(t.Name)
 	change.Effective, change.Replicas = planned.Configs, replicas
-	if !hasConstraint(change) {
+	if !r.mayHaveConstraint(change) {
 		diags.Append(r.checkDefaultFactor(ctx, t, replicas)...)
 	}
 	return append(diags, r.run.CheckRisks(ctx, change)...)
