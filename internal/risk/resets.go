@@ -114,9 +114,14 @@ func (r shorteningReset) finding() Finding {
 		orRaise = "Or give these topics their own value in an earlier apply. "
 	}
 
+	kafka := "Kafka deletes no record now, but it"
+	if slices.ContainsFunc(r.loss.causes, func(c cause) bool { return c.reach.isSizeLocal }) {
+		kafka = "Kafka"
+	}
+
 	found := Harm(Overwrite, r.of.Object, summary, fmt.Sprintf(
-		"For topic %q, %s\nKafka deletes no record now, but it will delete the stored records of %s when they reach the %s limit.%s",
-		r.topics[0], r.loss.Causes(), display.TopicList(r.topics), limit, r.loss.howToKeep(orRaise)))
+		"For topic %q, %s\n%s will delete the stored records of %s when they reach the %s limit.%s",
+		r.topics[0], r.loss.Causes(), kafka, display.TopicList(r.topics), limit, r.loss.howToKeep(orRaise)))
 	found.reset = &r
 	return found
 }

@@ -49,3 +49,12 @@ func TestSizeLimitWithOnlyLocalSizes(t *testing.T) {
 		})
 	}
 }
+
+func TestResetWithOnlyLocalSizesDoesNotPromiseThatRecordsStay(t *testing.T) {
+	cluster := given{topic("orders", confluentTiering+" retention.bytes=-1", records(10, day)), filesHave("log.retention.bytes=5000")}.cluster()
+
+	want{
+		harm("overwrite:orders", "will delete the stored records").without("no record now"),
+		unchecked("unread_data_loss:orders", "only the local size"),
+	}.check(t, Check(t.Context(), cluster.facts(), cluster.planned(setTopic("orders", "retention.bytes"))))
+}
