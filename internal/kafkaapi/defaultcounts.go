@@ -30,7 +30,7 @@ func (t NewTopic) withCountsOf(defaults NewTopic) NewTopic {
 }
 
 // WithDefaultCounts returns the topic with the defaults of the cluster for the counts that are 0. It takes them from
-// a validation if it can, because that needs no permission on the cluster.
+// a validation if it can, because that needs no permission on the cluster. Confluent Server is an exception.
 func (c *Client) WithDefaultCounts(ctx context.Context, t NewTopic) (NewTopic, error) {
 	if !t.usesDefaultCounts() {
 		return t, nil
@@ -38,7 +38,7 @@ func (c *Client) WithDefaultCounts(ctx context.Context, t NewTopic) (NewTopic, e
 
 	defaults, err := c.ValidateTopic(ctx, t)
 	switch {
-	// With a constraint, no check would notice if the controller's default has fewer replicas than the brokers'.
+	// If a topic has a constraint, no check would notice that the controller's default has fewer replicas than the brokers'.
 	case c.Abilities().HasConstraints, errors.Is(err, ErrNotValidated), err == nil && (defaults.Partitions <= 0 || defaults.ReplicationFactor <= 0):
 		defaults, err = c.defaultCounts(ctx)
 	case errors.Is(err, ErrNotAuthorized):
@@ -73,6 +73,10 @@ func (c *Client) defaultCounts(ctx context.Context) (NewTopic, error) {
 
 	request := newConfigsRequest(BrokerEntity(cluster.ControllerID), DescribeConfigsOptions{})
 	described := c.describeConfigs(ctx, []configsRequest{request})[0]
+	if _, isRejected := errors.AsType[*Error](described.Err); isRejected && !errors.Is(described.Err, ErrNotAuthorized) {
+		return NewTopic{}, ErrNoDefaultCounts // the platform hides the configs of brokers
+	}
+
 	numbers := map[string]int64{}
 	for _, config := range described.Configs {
 		numbers[config.Name], _ = strconv.ParseInt(config.Value, 10, 32)

@@ -57,6 +57,27 @@ func TestCreateWithoutDefaultCountsNamesBoth(t *testing.T) {
 	}
 }
 
+func TestPlacementWithoutDefaultCountsNamesBoth(t *testing.T) {
+	for _, platform := range []platformprofile.Profile{platformprofile.EventHubs, platformprofile.MSKServerless} {
+		t.Run(platform.Name, func(t *testing.T) {
+			tf, _ := onFake(t, platform, 1)
+
+			topic := values{"name": "orders", "partitions": 1, "placement": values{"brokers": []int32{0}}}
+			tf.Plan(tf.Resource("kafka_topic"), topic).Diagnostics.One(t).Expect(t, `"orders"`, "Set both partitions and replication_factor")
+		})
+	}
+}
+
+// Event Hubs responds as if the broker were a topic that does not exist.
+func TestHiddenBrokerConfigsAreNoMissingTopic(t *testing.T) {
+	tf, _ := onFake(t, platformprofile.EventHubs, 1)
+	const hidden = "does not show the configs of brokers"
+
+	plan := tf.Plan(tf.Resource("kafka_broker_config"), values{"cluster_default": true, "config": configs{"compression.type": "zstd"}})
+	plan.Diagnostics.OneWarning(t).Expect(t, hidden)
+	tf.ApplyPlan(plan).One(t).Expect(t, hidden)
+}
+
 // For a kafka_topic, that advice would plan the deletion of the topic.
 func TestClusterThatCannotChangeConfigsDoesNotAdviseARemoval(t *testing.T) {
 	tf, _ := onFake(t, platformprofile.EventHubs, 1)

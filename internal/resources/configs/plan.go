@@ -231,6 +231,8 @@ func (o *operation) checkCreate(ctx context.Context) {
 	case o.Run.Kafka == nil:
 		o.diags.Append(o.warnUnlistedResets(o.Config)...)
 	case o.current == nil: // with unknown names, only risks can be checked
+	case isMissing(current.Err) && o.Entity.Type == kafkaapi.EntityBroker:
+		o.diags.AddWarning(fmt.Sprintf("Cannot read the configs of %s", o.Entity), hidesBrokers)
 	case isMissing(current.Err): // another resource may create the topic in the same apply
 		o.diags.Append(o.Run.WarnMissingTopic(o.Entity.Name)...)
 		o.diags.Append(o.Run.CheckRisks(ctx, o.Config.NewTopic(o.Entity.Name))...)

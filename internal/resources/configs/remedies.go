@@ -23,6 +23,9 @@ import (
 // isMissing reports whether brokers do not know the topic. A missing permission is another error.
 func isMissing(err error) bool { return errors.Is(err, kafkaapi.ErrUnknownTopic) }
 
+// hidesBrokers is the text for a cluster that responds as if a broker were a missing topic, like Azure Event Hubs.
+const hidesBrokers = "The cluster does not show the configs of brokers. Use the tools of your platform."
+
 // IsRejection reports whether brokers rejected the change itself, as invalid or because of a policy.
 func IsRejection(err error) bool {
 	return errors.Is(err, kafkaapi.ErrInvalidConfig) || errors.Is(err, kafkaapi.ErrPolicyViolation)
@@ -125,6 +128,8 @@ func (o *operation) fail(ctx context.Context, err error) {
 	case IsRejection(err):
 		o.diags.Append(o.rejection(ctx, summary, err, false))
 		return
+	case isMissing(err) && o.Entity.Type == kafkaapi.EntityBroker:
+		detail = hidesBrokers
 	case isMissing(err):
 		detail = missing(o.Entity)
 	case !o.planning && o.doing == destroying && !errors.Is(err, context.Canceled):
