@@ -111,8 +111,8 @@ func TestAccLifeCycle(t *testing.T) {
 
 			quota := values{"entity": values{"user": h.topic}, "config": values{"producer_byte_rate": 1_000_000}}
 			user := values{"username": h.topic, "scram_mechanism": "SCRAM-SHA-512", "password": acctest.SecretPrefix + "password"}
-			h.expectFailure(t, h.Resource("kafka_quota"), quota, cannot.quota)
-			h.expectFailure(t, h.Resource("kafka_user_scram_credential"), user, cannot.scramUser)
+			h.createAndDestroy(t, h.Resource("kafka_quota"), quota, cannot.quota)
+			h.createAndDestroy(t, h.Resource("kafka_user_scram_credential"), user, cannot.scramUser)
 			h.expectFailure(t, topic, config.With("config", configs{"retention.ms": "604800002", "segment.bytes": "268435456"}), cannot.segmentBytes)
 			h.Provider["accept_risks"] = []string{"outage:" + h.topic}
 			h.expectFailure(t, topic, config.With("replication_factor", 1), cannot.oneReplica)
@@ -201,6 +201,16 @@ func (h harness) expectFailure(t *testing.T, r *acctest.Resource, config values,
 		h.plan(t, r, config).Diagnostics.Errors().Expect(t, want.plan)
 	case want.apply != "":
 		h.ApplyPlan(h.plan(t, r, config)).Errors().Expect(t, want.apply)
+	}
+}
+
+// createAndDestroy expects a resource to work, unless the platform is expected to reject it.
+func (h harness) createAndDestroy(t *testing.T, r *acctest.Resource, config values, want failure) {
+	t.Helper()
+	h.expectFailure(t, r, config, want)
+	if want == (failure{}) {
+		h.settle(t, r, config)
+		h.Destroy(r)
 	}
 }
 

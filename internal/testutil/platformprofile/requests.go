@@ -2,7 +2,7 @@
 
 package platformprofile
 
-// requestsOfEventHubs joins reports from several years, and takes the newest one for each key.
+// requestsOfEventHubs joins reports from several years, and takes the newest complete range for each key.
 const requestsOfEventHubs = "" +
 	// https://github.com/oliveigah/klife/issues/13, 2024
 	"0:0-7 1:4-6 2:0-8 3:0-5 8:0-8 9:0-8 10:0-4 11:0-9 12:0-4 13:0-5 " +
