@@ -189,7 +189,7 @@ func (c cause) firstKept(p Partition) int64 {
 // large. Kafka never deletes more bytes, because it keeps a segment if the log would be below the limit without it.
 func (r reach) firstWithinSize(p Partition) int64 {
 	count, size := float64(p.End-p.Start), float64(p.Bytes)
-	if p.Bytes < 0 && (r.batchBytes <= 0 || r.isSizeLocal) {
+	if p.Bytes < 0 && r.batchBytes <= 0 {
 		return p.End
 	}
 	if p.Bytes < 0 {

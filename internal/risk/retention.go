@@ -80,7 +80,7 @@ func smallerRetention(c ConfigChange) (Effect, bool) {
 		reach:  reach{by: bySize, limit: will, some: true, isSizeLocal: configset.IsTrue(c.was(ConfluentTiering))},
 	}
 
-	if c.isTiered() || effect.reach.isSizeLocal {
+	if c.isTiered() {
 		effect.Reason += " The limit includes tiered storage."
 		effect.reach.batchBytes, _ = configset.Integer(c.was(maxMessageBytes))
 	}

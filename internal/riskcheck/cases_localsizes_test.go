@@ -25,8 +25,8 @@ func TestSizeLimitWithOnlyLocalSizes(t *testing.T) {
 		"a default of the cluster":     {given: inherited, change: setDefault("log.retention.bytes=5000"), want: stop},
 		"a plan with a generous limit": {given: own, change: limit("10000"), want: stop},
 
-		"an apply with records that can exceed it": {given: own.and(inApply), change: limit("9999"), want: stop},
-		"an apply with records that cannot":        {given: own.and(inApply), change: limit("10000")},
+		"an apply with records that are new": {given: own.and(inApply), change: limit("5000")},
+		"an apply with a proved loss":        {given: own.and(inApply), change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
 
 		"the local size proves a loss": {given: own, change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
 		"the records are larger than the topic accepts now": {
