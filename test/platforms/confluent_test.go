@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -109,6 +110,32 @@ func TestWhoChoosesTheBrokersWhileOneIsDown(t *testing.T) {
 			if replicas != c.wantReplicas {
 				t.Errorf("The provider has chosen %d replicas, want %d", replicas, c.wantReplicas)
 			}
+		})
+	}
+}
+
+// withHiddenBrokers imitates a principal that may not describe the configs of brokers.
+type withHiddenBrokers struct{ withController }
+
+func (p withHiddenBrokers) Imitate(e *testbed.Exchange) {
+	p.withController.Imitate(e)
+
+	testbed.OnResponse(e, func(response *kmsg.DescribeConfigsResponse) {
+		for i, resource := range response.Resources {
+			if resource.ResourceType == kmsg.ConfigResourceTypeBroker {
+				response.Resources[i].ErrorCode, response.Resources[i].Configs = kerr.ClusterAuthorizationFailed.Code, nil
+			}
+		}
+	})
+}
+
+func TestUnreadDefaultDoesNotOverrideADeclaredCount(t *testing.T) {
+	for _, count := range []string{"partitions", "replication_factor"} {
+		t.Run(count, func(t *testing.T) {
+			tf, _ := onFake(t, withHiddenBrokers{withController{Profile: platformprofile.ConfluentServer}}, 3)
+
+			topic := values{"name": "orders", count: 2, "placement": values{"brokers": []int32{1, 2}}}
+			tf.Plan(tf.Resource("kafka_topic"), topic).Diagnostics.NoErrors(t)
 		})
 	}
 }

@@ -123,7 +123,7 @@ func (p *Part) withLists(ctx context.Context, counts kafkaapi.NewTopic, d declar
 	t := kafkaapi.NewTopic{Name: counts.Name}
 	counts, err := p.kafka.WithDefaultCounts(ctx, counts)
 	if err != nil {
-		return t, err
+		return counts, err // a stand-in may still validate the declared counts
 	}
 	d.partitions, d.replicationFactor = int(counts.Partitions), int(counts.ReplicationFactor)
 
