@@ -4,6 +4,7 @@ package credentials
 
 import (
 	"bytes"
+	"crypto/sha1"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -62,12 +63,16 @@ func (s input) readPKCS12(content []byte) ([]*pem.Block, error) {
 // readJKS returns the certificates of a JKS file, or its key if that is the setting.
 func (s input) readJKS(content []byte) ([]*pem.Block, error) {
 	store := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
-	switch err := store.Load(bytes.NewReader(content), []byte(s.passphrase)); {
-	case err == nil:
-	case !strings.Contains(err.Error(), "invalid digest"): // The library has no error value for this.
+	unread := bytes.NewReader(content)
+	err := store.Load(unread, []byte(s.passphrase))
+	if err != nil && strings.Contains(err.Error(), "invalid digest") { // The library has no error value for this.
+		if s.passphrase != "" || s.setting != settingCA { // Java also reads a truststore without its passphrase.
+			return nil, s.wrongPassphrase("JKS")
+		}
+		err = store.Load(bytes.NewReader(withoutPassphrase(content[:len(content)-unread.Len()])), nil)
+	}
+	if err != nil {
 		return nil, invalid(s.setting, "the JKS file is damaged: %w. Copy it again as a binary file", err)
-	case s.passphrase != "" || s.setting != settingCA: // Java also reads a truststore without its passphrase.
-		return nil, s.wrongPassphrase("JKS")
 	}
 	if s.setting == settingKey {
 		return s.keyOfJKS(store)
@@ -84,6 +89,13 @@ func (s input) readJKS(content []byte) ([]*pem.Block, error) {
 		}
 	}
 	return blocks, nil
+}
+
+// withoutPassphrase returns a complete JKS file with the digest of the empty passphrase, because the library always checks it.
+func withoutPassphrase(file []byte) []byte {
+	entries := file[:len(file)-sha1.Size]
+	digest := sha1.Sum(slices.Concat([]byte("Mighty Aphrodite"), entries)) // the format fixes both the hash and this text
+	return slices.Concat(entries, digest[:])
 }
 
 // keyOfJKS returns the only key. With several keys, the principal would be a guess.

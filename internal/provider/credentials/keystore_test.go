@@ -122,6 +122,18 @@ func TestKeystoresAreRead(t *testing.T) {
 	}
 }
 
+func TestJKSTruststoreNeedsNoPassphrase(t *testing.T) {
+	want := x509.NewCertPool()
+	want.AddCert(must(x509.ParseCertificate(fixtureDER("ec-certificate"))))
+
+	for _, appended := range []string{"", "\n"} {
+		config, err := TLS{CACertificate: fileWith(t, string(jksKeystore())+appended)}.Config()
+		if err != nil || !config.RootCAs.Equal(want) {
+			t.Errorf("With %q at its end, the truststore is not read: %v", appended, err)
+		}
+	}
+}
+
 // The libraries would panic on these keys, take all memory, or compute for hours.
 func TestDamagedKeysAndKeystoresAreErrors(t *testing.T) {
 	flipped := pkcs12Keystore(pkcs12.Modern2023, passphrase)
