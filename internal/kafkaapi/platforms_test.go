@@ -89,7 +89,7 @@ func TestOnlyTheFirstRequestMayHaveAVersionThatIsNotOffered(t *testing.T) {
 			options, opts := []kfake.Opt{kfake.NumBrokers(1)}, Options{}
 			if tt.logsIn {
 				options = append(options, kfake.EnableSASL(), kfake.Superuser("PLAIN", "terraform", "password"))
-				opts.SASL = &SASL{Mechanism: MechanismPlain, Username: "terraform", Password: "password"}
+				opts.SASL = password(MechanismPlain, "terraform", "password")
 			}
 			fake := newFake(t, options...)
 			asked := askedVersions(fake, tt.oldest, tt.newest)
@@ -111,7 +111,7 @@ func TestOnlyTheFirstRequestMayHaveAVersionThatIsNotOffered(t *testing.T) {
 func TestRequestsOfKafka4WorkAfterALogin(t *testing.T) {
 	fake := newFake(t, kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("PLAIN", "terraform", "password"))
 	c := newTestClient(t, Options{
-		BootstrapServers: fake.ListenAddrs(), SASL: &SASL{Mechanism: MechanismPlain, Username: "terraform", Password: "password"},
+		BootstrapServers: fake.ListenAddrs(), SASL: password(MechanismPlain, "terraform", "password"),
 	})
 
 	if _, complete, err := c.RegisteredBrokers(t.Context()); err != nil || !complete {

@@ -238,10 +238,11 @@ func (l Loss) recordFindings(records Records) []Finding {
 	if l.hasUnknown() && len(findings) > 0 && !findings[0].IsNote() {
 		findings[0] = l.notChecked(findings[0].Risk, Reason{Text: l.whyUnknown})
 	}
-	switch isFound := len(findings) > 0 && !findings[0].IsNote(); {
-	case !isFound && l.mayExceedUnseen(records):
+	switch {
+	case len(findings) > 0 && !findings[0].IsNote(): // a risk keeps its finding
+	case l.mayExceedUnseen(records):
 		findings = append(l.withResets(records, nil), l.notChecked(UnreadDataLoss, onlyLocalSizes))
-	case !isFound:
+	default:
 		findings = l.withResets(records, findings)
 	}
 	if !records.GroupsNotRead.IsSet() {
