@@ -288,7 +288,7 @@ func (c *Client) describeACLs(ctx context.Context, to transport.Target, principa
 		AclFilter: sarama.AclFilter{ResourceType: aclAny, ResourcePatternTypeFilter: aclAny, Operation: aclAny, PermissionType: aclAny},
 	}
 	r.Principal, r.ResourceName = principal, resource
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.DescribeAclsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeAclsResponse]{
 		Message: describeACLsMessage(r), To: to,
 	})
 	if err == nil {
@@ -372,11 +372,11 @@ func (c *Client) newACLListing() *listing[ACL, bool] {
 	list := func(ctx context.Context, to transport.Target) (map[ACL]bool, error) {
 		return c.listACLs(ctx, to, nil, nil)
 	}
-	return newListing(c, "listing the ACLs of the Kafka cluster", list)
+	return c.newListing("listing the ACLs of the Kafka cluster", list)
 }
 
 func (c *Client) newACLBatcher() *batching.Batcher[aclWrite, error] {
-	b := newBatcher(c, opCreateACLs, c.writeACLs)
+	b := c.newBatcher(opCreateACLs, c.writeACLs)
 	b.Doing = func(aclWrite) string { return "waiting for a broker to answer CreateAcls or DeleteAcls" }
 	b.Kind = func(w aclWrite) any { return w.remove }
 	b.Key = func(w aclWrite) any { return w.ACL }

@@ -28,7 +28,7 @@ func (c *Client) AgreedConfigs(ctx context.Context, first EntityConfigs, opts De
 		found := c.DescribeConfigs(ctx, []Entity{first.Entity}, at)[0]
 		return found, found.Err
 	}
-	return awaitAgreement(ctx, c, first, read, EntityConfigs.HasSameOwn)
+	return c.awaitAgreement(ctx, first, read, EntityConfigs.HasSameOwn)
 }
 
 // HasSameOwn reports whether two responses have the same configs that are set on the entity itself.
@@ -53,13 +53,13 @@ func (c *Client) AgreedQuotas(ctx context.Context, e QuotaEntity, first Quotas) 
 		listed, err := c.describeQuotas(ctx, transport.ToBroker(broker), &e)
 		return listed[e], err
 	}
-	return awaitAgreement(ctx, c, first, read, maps.Equal[Quotas, Quotas])
+	return c.awaitAgreement(ctx, first, read, maps.Equal[Quotas, Quotas])
 }
 
 // awaitAgreement reads a value at all live brokers until those that answer agree. Kafka does not say which value is the
 // newest, so after agreementTimeout the most common one counts.
-func awaitAgreement[Value any](
-	ctx context.Context, c *Client, first Value, read func(context.Context, int32) (Value, error), equal func(a, b Value) bool,
+func (c *Client) awaitAgreement[Value any](
+	ctx context.Context, first Value, read func(context.Context, int32) (Value, error), equal func(a, b Value) bool,
 ) Value {
 	ctx, cancel := context.WithTimeout(ctx, agreementTimeout)
 	defer cancel()

@@ -46,8 +46,8 @@ const maxLists = 4
 
 // atAllBrokers returns all objects that at least one live broker lists, because brokers learn of a new one
 // one after the other. It skips brokers that do not answer, unless none does.
-func atAllBrokers[Key comparable, Value any](
-	ctx context.Context, c *Client, list func(context.Context, transport.Target) (map[Key]Value, error),
+func (c *Client) atAllBrokers[Key comparable, Value any](
+	ctx context.Context, list func(context.Context, transport.Target) (map[Key]Value, error),
 ) (map[Key]Value, error) {
 	cluster, err := c.Cluster(ctx)
 	if err != nil {

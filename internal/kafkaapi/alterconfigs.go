@@ -278,7 +278,7 @@ func (c *Client) alterAllConfigs(ctx context.Context, todo []alteration) ([]erro
 	if len(r.Resources) == 0 {
 		return errs, nil
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.AlterConfigsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.AlterConfigsResponse]{
 		Message: alterConfigsMessage(r), To: todo[0].target(), Entities: len(r.Resources), Write: !r.ValidateOnly,
 	})
 	if err != nil {
@@ -351,7 +351,7 @@ func incrementalAlterConfigsMessage(
 }
 
 func (c *Client) newAlterationBatcher() *batching.Batcher[alteration, error] {
-	b := newBatcher(c, opIncrementalAlterConfigs, c.alterationWriter().run)
+	b := c.newBatcher(opIncrementalAlterConfigs, c.alterationWriter().run)
 	b.Doing = func(a alteration) string { return waitingFor(a.target(), opIncrementalAlterConfigs) }
 	b.Fit = fitAlterations
 	b.Kind = alteration.kind

@@ -77,9 +77,9 @@ func NewClient(opts Options) *Client {
 		exposed:   opts.TLS == nil && slices.ContainsFunc(opts.BootstrapServers, IsRemote),
 	}
 
-	c.topicNames = newCached(c, "listing the topics of the Kafka cluster", c.userTopics)
-	c.cordoned = newCached(c, "listing the cordoned brokers", c.describeCordons)
-	c.brokerFactor = newCached(c, "reading the defaults of a broker", c.describeBrokerFactor)
+	c.topicNames = c.newCached("listing the topics of the Kafka cluster", c.userTopics)
+	c.cordoned = c.newCached("listing the cordoned brokers", c.describeCordons)
+	c.brokerFactor = c.newCached("reading the defaults of a broker", c.describeBrokerFactor)
 
 	c.acls, c.aclWrites = c.newACLListing(), c.newACLBatcher()
 	c.quotas, c.quotaChanges = c.newQuotaListing(), c.newQuotaBatcher()
@@ -97,13 +97,13 @@ func NewClient(opts Options) *Client {
 }
 
 // newCached returns a value that all callers share. doing describes fetch for the error of a call whose context ended.
-func newCached[Value any](c *Client, doing string, fetch func(context.Context) (Value, error)) *batching.Cached[Value] {
+func (c *Client) newCached[Value any](doing string, fetch func(context.Context) (Value, error)) *batching.Cached[Value] {
 	return &batching.Cached[Value]{Doing: doing, Start: c.transport.Start, Fetch: fetch}
 }
 
 // newBatcher returns a batcher for a request that any broker can process. Its batches have no limit yet.
-func newBatcher[Request, Response any](
-	c *Client, op api, send func(context.Context, []Request) []Response,
+func (c *Client) newBatcher[Request, Response any](
+	op api, send func(context.Context, []Request) []Response,
 ) *batching.Batcher[Request, Response] {
 	return &batching.Batcher[Request, Response]{
 		Doing:   waiting[Request](op),

@@ -23,7 +23,7 @@ func (c *Client) ListConfigResources(ctx context.Context, entities EntityType) (
 	if entities != EntityClientMetrics { // the only type that version 0 knows
 		request.MinVersion = 1
 	}
-	response, err := transport.Send(ctx, c.transport, request)
+	response, err := c.transport.Send(ctx, request)
 	if err != nil {
 		return nil, err
 	}

@@ -128,7 +128,7 @@ func (c *Client) ControllerID(ctx context.Context) (int32, error) {
 func (c *Client) describeQuorum(ctx context.Context) (leader int32, voters []int32, err error) {
 	request := kmsg.NewPtrDescribeQuorumRequest()
 	request.Topics = []kmsg.DescribeQuorumRequestTopic{{Topic: metadataTopic, Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{Partition: 0}}}}
-	response, err := sendToController(ctx, c, newFrame[*kmsg.DescribeQuorumResponse](opDescribeQuorum, request), 0, quorumError)
+	response, err := c.sendToController(ctx, newFrame[*kmsg.DescribeQuorumResponse](opDescribeQuorum, request), 0, quorumError)
 	if err != nil {
 		return 0, nil, err
 	}

@@ -375,7 +375,7 @@ func createPartitionsMessage(r *sarama.CreatePartitionsRequest) transport.Messag
 }
 
 func (c *Client) newCreationBatcher() *batching.Batcher[creation, error] {
-	b := newBatcher(c, opCreateTopics, c.sendCreations)
+	b := c.newBatcher(opCreateTopics, c.sendCreations)
 	b.Fit = fitCreations
 	b.Kind = func(t creation) any { return t.validateOnly() }
 	b.Key = func(t creation) any { return t.Name }

@@ -10,8 +10,6 @@ import (
 	"strconv"
 
 	"github.com/IBM/sarama"
-
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi/transport"
 )
 
 // ErrNoDefaultCounts means that a new topic leaves a count to the cluster, and the cluster's default is not known.
@@ -103,7 +101,7 @@ func (c *Client) createWithCounts(ctx context.Context, todo []creation) ([]error
 	var response *sarama.CreateTopicsResponse
 	if complete := slices.DeleteFunc(slices.Clone(todo), creation.usesDefaultCounts); len(complete) > 0 {
 		var err error
-		if response, err = transport.Send(ctx, c.transport, creationRequest(complete)); err != nil {
+		if response, err = c.transport.Send(ctx, creationRequest(complete)); err != nil {
 			return nil, err
 		}
 	}

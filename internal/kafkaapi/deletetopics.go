@@ -113,7 +113,7 @@ func (c *Client) deletionWriter() writer[deletion, *kmsg.DeleteTopicsResponse] {
 }
 
 func (c *Client) newDeletionBatcher() *batching.Batcher[deletion, error] {
-	b := newBatcher(c, opDeleteTopics, c.deleteTopics)
+	b := c.newBatcher(opDeleteTopics, c.deleteTopics)
 	b.Fit = atMost[deletion](maxEntities)
 	return b
 }

@@ -161,7 +161,7 @@ func (c *Client) describeEntities(ctx context.Context, requests []configsRequest
 		r.IncludeSynonyms = r.IncludeSynonyms || w.entity.Type == EntityBroker && w.entity.Name != ""
 		r.Resources = append(r.Resources, &sarama.ConfigResource{Type: sarama.ConfigResourceType(w.entity.Type), Name: w.entity.Name, ConfigNames: w.keys})
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.DescribeConfigsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeConfigsResponse]{
 		Message: describeConfigsMessage(r), To: kind.to, Entities: len(requests),
 	})
 	if err != nil {
@@ -301,7 +301,7 @@ func describeConfigsMessage(r *sarama.DescribeConfigsRequest) transport.Message[
 }
 
 func (c *Client) newConfigsBatcher() *batching.Batcher[configsRequest, EntityConfigs] {
-	b := newBatcher(c, opDescribeConfigs, c.describeConfigs)
+	b := c.newBatcher(opDescribeConfigs, c.describeConfigs)
 	b.Doing = func(r configsRequest) string { return waitingFor(r.to, opDescribeConfigs) }
 	b.Fit = fitConfigs
 	b.Kind = configsRequest.kind

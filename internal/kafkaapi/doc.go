@@ -38,7 +38,7 @@
 //	Client.AlterConfigs   alterconfigs.go       checks the alterations
 //	Batcher.DoAll, work   batching/batcher.go   sends them with those of other calls
 //	writer.run            retry.go              repeats the request until each has an outcome
-//	transport.Send        transport/retry.go    finds a broker that responds, and sends the request
+//	Client.Send           transport/retry.go    finds a broker that responds, and sends the request
 //
 // The request itself is built next to the method: here in Client.alterRequest.
 package kafkaapi

@@ -45,7 +45,7 @@ func fill(v reflect.Value) {
 // write sends a write and reads the errors in the response.
 func write[T, Response any](w writer[T, Response], item T) func(context.Context) error {
 	return func(ctx context.Context) error {
-		response, err := transport.Send(ctx, w.client.transport, w.request([]T{item}))
+		response, err := w.client.transport.Send(ctx, w.request([]T{item}))
 		if err == nil {
 			err = w.errors([]T{item}, response)[0]
 		}

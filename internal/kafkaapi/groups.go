@@ -185,7 +185,7 @@ func inChunks(ctx context.Context, to transport.Target, groups []*ConsumerGroup,
 }
 
 func (c *Client) listGroups(ctx context.Context, to transport.Target) ([]*ConsumerGroup, error) {
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.ListGroupsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.ListGroupsResponse]{
 		Message: listGroupsMessage(&sarama.ListGroupsRequest{}), To: to,
 	})
 	if err != nil {
@@ -215,7 +215,7 @@ func (c *Client) fetchCommitted(ctx context.Context, to transport.Target, groups
 	for _, group := range groups {
 		request.Groups = append(request.Groups, sarama.OffsetFetchRequestGroup{GroupId: group.Name})
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetFetchResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.OffsetFetchResponse]{
 		Message: offsetFetchMessage(request), MinVersion: 2, To: to, Entities: len(groups),
 	})
 	if err != nil {

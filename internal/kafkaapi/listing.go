@@ -20,14 +20,14 @@ type listing[Key comparable, Value any] struct {
 // listingMaxAge is how old a listing may be in a refresh. A write ends it earlier.
 const listingMaxAge = time.Minute
 
-func newListing[Key comparable, Value any](
-	c *Client, doing string, list func(context.Context, transport.Target) (map[Key]Value, error),
+func (c *Client) newListing[Key comparable, Value any](
+	doing string, list func(context.Context, transport.Target) (map[Key]Value, error),
 ) *listing[Key, Value] {
 	l := &listing[Key, Value]{}
 	l.one.Doing, l.one.Start = doing, c.transport.Start
 	l.one.Fetch = func(ctx context.Context) (map[Key]Value, error) { return list(ctx, transport.Target{}) }
 	l.all.Doing, l.all.Start = doing, c.transport.Start
-	l.all.Fetch = func(ctx context.Context) (map[Key]Value, error) { return atAllBrokers(ctx, c, list) }
+	l.all.Fetch = func(ctx context.Context) (map[Key]Value, error) { return c.atAllBrokers(ctx, list) }
 	return l
 }
 

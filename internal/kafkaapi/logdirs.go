@@ -165,7 +165,7 @@ func (c *Client) describeLogDirs(ctx context.Context, callers []logDirsRequest) 
 	if slices.ContainsFunc(callers, func(r logDirsRequest) bool { return r.all }) {
 		r.Topics = nil // Null, unlike an empty list, stands for all replicas.
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.DescribeLogDirsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*kmsg.DescribeLogDirsResponse]{
 		Message: newFrame[*kmsg.DescribeLogDirsResponse](opDescribeLogDirs, r), To: transport.ToBroker(id), Entities: len(of),
 	})
 	result := BrokerLogDirs{Broker: id, Err: err}
@@ -229,7 +229,7 @@ func logDirs(id int32, response *kmsg.DescribeLogDirsResponse) BrokerLogDirs {
 }
 
 func (c *Client) newLogDirsBatcher() *batching.Batcher[logDirsRequest, BrokerLogDirs] {
-	b := newBatcher(c, opDescribeLogDirs, c.describeLogDirs)
+	b := c.newBatcher(opDescribeLogDirs, c.describeLogDirs)
 	b.Doing = func(r logDirsRequest) string { return waitingFor(transport.ToBroker(r.broker), opDescribeLogDirs) }
 	b.Workers = 1
 	b.Kind = func(r logDirsRequest) any { return r.broker }

@@ -42,11 +42,11 @@ func (c *Leaders) NewLogReader() *LogReader {
 		return found
 	}
 
-	return &LogReader{batches: newOffsetsBatcher(c.Client, send)}
+	return &LogReader{batches: c.newOffsetsBatcher(send)}
 }
 
 // newOffsetsBatcher joins the calls of a reader that asks for the offsets of topics.
-func newOffsetsBatcher[Result any](c *Client, send func(context.Context, []selection) []Result) *batching.Batcher[selection, Result] {
+func (c *Client) newOffsetsBatcher[Result any](send func(context.Context, []selection) []Result) *batching.Batcher[selection, Result] {
 	return &batching.Batcher[selection, Result]{
 		Doing:   waiting[selection](opListOffsets),
 		Workers: 1,

@@ -108,7 +108,7 @@ func (c *Leaders) listOffsets(ctx context.Context, leader int32, lookups []looku
 		}
 		request.AddBlock(l.topic, l.partition, l.at, 1)
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.OffsetResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.OffsetResponse]{
 		Message: listOffsetsMessage(&request), MinVersion: 1, To: transport.ToBroker(leader), Entities: len(topicsOfLookups(lookups)),
 	})
 	if err != nil {
@@ -177,7 +177,7 @@ func (c *Leaders) askSpecial(ctx context.Context, topics []TopicDescription, at 
 		sending.Go(func() {
 			message := newFrame[*kmsg.ListOffsetsResponse](opListOffsets, request)
 			message.MaxVersion = version
-			response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.ListOffsetsResponse]{
+			response, err := c.transport.Send(ctx, transport.Request[*kmsg.ListOffsetsResponse]{
 				Message: message, MinVersion: version, To: transport.ToBroker(leader), Entities: len(request.Topics),
 			})
 			if call.err = err; err == nil {

@@ -77,7 +77,7 @@ func (g *ConsumerGroup) assign(topic string, partitions []int32) {
 
 func (c *Client) describeClassicGroups(ctx context.Context, to transport.Target, groups []*ConsumerGroup) error {
 	request := &sarama.DescribeGroupsRequest{Groups: groupNames(groups)}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.DescribeGroupsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeGroupsResponse]{
 		Message: describeGroupsMessage(request), To: to, Entities: len(groups),
 	})
 	if err != nil {
@@ -125,7 +125,7 @@ func (g *ConsumerGroup) addClassicTopics(member *sarama.GroupMemberDescription) 
 // describeConsumerGroups is for groups with the protocol of KIP-848, which DescribeGroups reports as dead.
 func (c *Client) describeConsumerGroups(ctx context.Context, to transport.Target, groups []*ConsumerGroup) error {
 	request := &sarama.ConsumerGroupDescribeRequest{GroupIDs: groupNames(groups)}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.ConsumerGroupDescribeResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.ConsumerGroupDescribeResponse]{
 		Message: consumerGroupDescribeMessage(request), To: to, Entities: len(groups),
 	})
 	if err != nil {

@@ -129,7 +129,7 @@ func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.prefetched[maxAge] == nil {
-		r.prefetched[maxAge] = newTopicPrefetch(r.client.Client, offsetsThreshold, maxNames, fetch)
+		r.prefetched[maxAge] = r.client.newTopicPrefetch(offsetsThreshold, maxNames, fetch)
 	}
 	return r.prefetched[maxAge]
 }

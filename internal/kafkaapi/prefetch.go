@@ -49,7 +49,7 @@ func (c *Client) configsPrefetch(opts DescribeConfigsOptions) *batching.Prefetch
 }
 
 func (c *Client) newConfigsPrefetch(opts DescribeConfigsOptions) *batching.Prefetch[EntityConfigs] {
-	return newTopicPrefetch(c, configsThreshold, maxDescribed(opts.Keys), func(ctx context.Context, names []string) map[string]EntityConfigs {
+	return c.newTopicPrefetch(configsThreshold, maxDescribed(opts.Keys), func(ctx context.Context, names []string) map[string]EntityConfigs {
 		requests := convert(names, func(name string) configsRequest { return newConfigsRequest(Topic(name), opts) })
 		responses := make(map[string]EntityConfigs, len(names))
 		for _, found := range c.describeConfigs(ctx, requests) {
@@ -71,7 +71,7 @@ func (c *Client) ExpectTopics(names []string) {
 }
 
 // newTopicPrefetch returns a prefetch of the expected topics, or of all if none are expected.
-func newTopicPrefetch[Response any](c *Client, threshold, chunk int, fetch func(context.Context, []string) map[string]Response) *batching.Prefetch[Response] {
+func (c *Client) newTopicPrefetch[Response any](threshold, chunk int, fetch func(context.Context, []string) map[string]Response) *batching.Prefetch[Response] {
 	names := func(ctx context.Context) ([]string, error) { return c.topicNames.Get(ctx, batching.AnyAge) }
 	if c.expected != nil {
 		threshold, names = 0, c.expected

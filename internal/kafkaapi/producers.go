@@ -42,7 +42,7 @@ func (c *Client) describeProducers(
 	request := &sarama.DescribeProducersRequest{
 		Topics: []sarama.DescribeProducersRequestTopic{{Name: topic, PartitionIndexes: partitions}},
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.DescribeProducersResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeProducersResponse]{
 		Message: describeProducersMessage(request), To: transport.ToBroker(leader), Entities: 1,
 	})
 	if err != nil {

@@ -227,7 +227,7 @@ func (c *Client) describeQuotas(ctx context.Context, to transport.Target, of *Qu
 			r.Components = append(r.Components, sarama.QuotaFilterComponent{EntityType: part.EntityType, MatchType: part.MatchType, Match: part.Name})
 		}
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.DescribeClientQuotasResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeClientQuotasResponse]{
 		Message: describeQuotasMessage(r), To: to,
 	})
 	if err == nil {
@@ -269,11 +269,11 @@ func (c *Client) newQuotaListing() *listing[QuotaEntity, Quotas] {
 	list := func(ctx context.Context, to transport.Target) (map[QuotaEntity]Quotas, error) {
 		return c.describeQuotas(ctx, to, nil)
 	}
-	return newListing(c, "listing the client quotas of the Kafka cluster", list)
+	return c.newListing("listing the client quotas of the Kafka cluster", list)
 }
 
 func (c *Client) newQuotaBatcher() *batching.Batcher[quotaChange, error] {
-	b := newBatcher(c, opAlterQuotas, c.alterQuotas)
+	b := c.newBatcher(opAlterQuotas, c.alterQuotas)
 	b.Fit = atMost[quotaChange](maxEntities)
 	b.Kind = func(q quotaChange) any { return q.validateOnly }
 	b.Key = func(q quotaChange) any { return q.Entity }

@@ -110,15 +110,15 @@ func joinPartitions(callers []TopicPartitions) TopicPartitions {
 }
 
 // sendToController repeats a request while the whole response has a temporary error.
-func sendToController[Response any](
-	ctx context.Context, c *Client, message transport.Message[Response], entities int, check func(Response) error,
+func (c *Client) sendToController[Response any](
+	ctx context.Context, message transport.Message[Response], entities int, check func(Response) error,
 ) (response Response, err error) {
 	request := transport.Request[Response]{
 		Message: message, To: transport.ToController, Entities: entities,
 		Misdirected: func(r Response) bool { return hasCode(check(r), sarama.ErrNotController) },
 	}
 	c.repeat(ctx, func() bool {
-		response, err = transport.Send(ctx, c.transport, request)
+		response, err = c.transport.Send(ctx, request)
 		if err == nil {
 			err = check(response)
 		}
@@ -225,7 +225,7 @@ func reassignError(r reassignment, _ int, response *kmsg.AlterPartitionAssignmen
 // partitions: throttles would be removed that the topics of other principals still need.
 func (c *Client) listReassignments(ctx context.Context, callers []struct{}) []reassignmentsResult {
 	message := newFrame[*kmsg.ListPartitionReassignmentsResponse](opListReassignments, kmsg.NewPtrListPartitionReassignmentsRequest())
-	response, err := sendToController(ctx, c, message, 0, func(r *kmsg.ListPartitionReassignmentsResponse) error {
+	response, err := c.sendToController(ctx, message, 0, func(r *kmsg.ListPartitionReassignmentsResponse) error {
 		return outcome(opListReassignments, Entity{}, true, r.ErrorCode, r.ErrorMessage)
 	})
 	result := reassignmentsResult{err: err}
@@ -248,7 +248,7 @@ func (c *Client) ElectPreferredLeaders(ctx context.Context, of TopicPartitions) 
 	}
 	message := electLeadersMessage(&sarama.ElectLeadersRequest{Type: sarama.PreferredElection, TopicPartitions: of})
 	// Electing again changes nothing, so the request is repeated like a read if its response is lost.
-	response, err := sendToController(ctx, c, message, len(of), wholeElectionError)
+	response, err := c.sendToController(ctx, message, len(of), wholeElectionError)
 	if err != nil {
 		return nil, err
 	}
@@ -305,5 +305,5 @@ func electLeadersMessage(r *sarama.ElectLeadersRequest) transport.Message[*saram
 }
 
 func (c *Client) newReassignmentsBatcher() *batching.Batcher[struct{}, reassignmentsResult] {
-	return newBatcher(c, opListReassignments, c.listReassignments)
+	return c.newBatcher(opListReassignments, c.listReassignments)
 }

@@ -287,7 +287,7 @@ func TestARepeatedRequestIsSentInTheVersionOfTheNextBroker(t *testing.T) {
 		return response, nil, true
 	})
 	var versions []int16
-	_, err := sendToController(testContext(t), client, electLeadersMessage(&sarama.ElectLeadersRequest{}), 0, func(r *sarama.ElectLeadersResponse) error {
+	_, err := client.sendToController(testContext(t), electLeadersMessage(&sarama.ElectLeadersRequest{}), 0, func(r *sarama.ElectLeadersResponse) error {
 		if versions = append(versions, r.Version); len(versions) > 1 {
 			return nil
 		}

@@ -78,7 +78,7 @@ func (w writer[T, Response]) run(ctx context.Context, items []T) []error {
 	for parts := []part[T]{all}; len(parts) > 0; {
 		r = w.request(parts[0].items())
 		r.Misdirected = func(response Response) bool { return w.missedController(parts[0], response) }
-		response, err := transport.Send(ctx, w.client.transport, r)
+		response, err := w.client.transport.Send(ctx, r)
 		parts = append(w.retry(ctx, parts[0], r, response, err), parts[1:]...)
 	}
 	w.readBackFailed(ctx, r, all.changes)

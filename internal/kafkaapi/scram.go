@@ -197,7 +197,7 @@ func (c *Client) describeScram(ctx context.Context, to transport.Target, users [
 	for _, user := range users {
 		r.DescribeUsers = append(r.DescribeUsers, sarama.DescribeUserScramCredentialsRequestUser{Name: user})
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.DescribeUserScramCredentialsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeUserScramCredentialsResponse]{
 		Message: describeScramMessage(r), To: to, Entities: len(users),
 	})
 	if err == nil {
@@ -260,11 +260,11 @@ func alterScramMessage(
 }
 
 func (c *Client) newScramListing() *listing[ScramCredential, scramResult] {
-	return newListing(c, "listing the SCRAM credentials of the Kafka cluster", c.listScram)
+	return c.newListing("listing the SCRAM credentials of the Kafka cluster", c.listScram)
 }
 
 func (c *Client) newScramBatcher() *batching.Batcher[scramWrite, error] {
-	b := newBatcher(c, opAlterScram, c.writeScram)
+	b := c.newBatcher(opAlterScram, c.writeScram)
 	b.Fit = atMost[scramWrite](maxScramWrites)
 	// Kafka rejects a request that has a user twice, even with two mechanisms.
 	b.Key = func(w scramWrite) any { return w.User }

@@ -23,7 +23,7 @@ func (c *Client) fetchShareOffsets(ctx context.Context, to transport.Target, gro
 	for _, group := range groups {
 		r.Groups = append(r.Groups, kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: group.Name})
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.DescribeShareGroupOffsetsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*kmsg.DescribeShareGroupOffsetsResponse]{
 		Message: newFrame[*kmsg.DescribeShareGroupOffsetsResponse](opShareOffsets, r), To: to, Entities: len(groups),
 	})
 	if err != nil {
@@ -48,7 +48,7 @@ func (c *Client) fetchShareOffsets(ctx context.Context, to transport.Target, gro
 func (c *Client) describeShareGroups(ctx context.Context, to transport.Target, groups []*ConsumerGroup) error {
 	r := kmsg.NewPtrShareGroupDescribeRequest()
 	r.GroupIDs = groupNames(groups)
-	response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.ShareGroupDescribeResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*kmsg.ShareGroupDescribeResponse]{
 		Message: newFrame[*kmsg.ShareGroupDescribeResponse](opShareGroupDescribe, r), To: to, Entities: len(groups),
 	})
 	if err != nil {

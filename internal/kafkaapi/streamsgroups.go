@@ -18,7 +18,7 @@ var opStreamsGroupDescribe = api{name: "StreamsGroupDescribe", key: 89, acl: "DE
 func (c *Client) describeStreamsGroups(ctx context.Context, to transport.Target, groups []*ConsumerGroup) error {
 	r := kmsg.NewPtrStreamsGroupDescribeRequest()
 	r.Groups = groupNames(groups)
-	response, err := transport.Send(ctx, c.transport, transport.Request[*kmsg.StreamsGroupDescribeResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*kmsg.StreamsGroupDescribeResponse]{
 		Message: newFrame[*kmsg.StreamsGroupDescribeResponse](opStreamsGroupDescribe, r), To: to, Entities: len(groups),
 	})
 	if err != nil {

@@ -138,7 +138,7 @@ func (c *Client) requestTopics(ctx context.Context, to transport.Target, names [
 	if len(names) == 0 {
 		return nil, nil // an empty list would request all topics
 	}
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.MetadataResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.MetadataResponse]{
 		Message: transport.MetadataMessage(names), To: to, Entities: len(names),
 	})
 	byName := map[string]sarama.TopicMetadata{}
@@ -195,7 +195,7 @@ func (c *Client) AllTopics(ctx context.Context) ([]TopicDescription, error) {
 
 // describeAllTopics asks one broker (Metadata 3). For 5000 topics this takes it about 20 ms.
 func (c *Client) describeAllTopics(ctx context.Context, to transport.Target) (map[string]TopicDescription, error) {
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.MetadataResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.MetadataResponse]{
 		Message: transport.MetadataMessage(nil), To: to,
 	})
 	if err == nil && len(response.Brokers) == 0 {
@@ -216,12 +216,12 @@ func (c *Client) describeAllTopics(ctx context.Context, to transport.Target) (ma
 
 // TopicNames returns the names of all topics that the principal may describe, in order.
 func (c *Client) TopicNames(ctx context.Context) ([]string, error) {
-	topics, err := atAllBrokers(ctx, c, c.describeAllTopics)
+	topics, err := c.atAllBrokers(ctx, c.describeAllTopics)
 	return slices.Sorted(maps.Keys(topics)), err
 }
 
 func (c *Client) newTopicBatcher() *batching.Batcher[string, TopicDescription] {
-	b := newBatcher(c, opMetadata, c.describeTopics)
+	b := c.newBatcher(opMetadata, c.describeTopics)
 	b.Fit = atMost[string](maxNames)
 	return b
 }

@@ -101,11 +101,11 @@ func TestListingFailsIfNoBrokerAnswers(t *testing.T) {
 		}
 		return nil, fmt.Errorf("%w: connection refused", ErrBrokerUnavailable)
 	}
-	if found, err := atAllBrokers(testContext(t), client, list); !errors.Is(err, ErrBrokerUnavailable) {
+	if found, err := client.atAllBrokers(testContext(t), list); !errors.Is(err, ErrBrokerUnavailable) {
 		t.Errorf("without any answer: %v, %v", found, err)
 	}
 	answers.Store(1)
-	if found, err := atAllBrokers(testContext(t), client, list); err != nil || !found["found"] {
+	if found, err := client.atAllBrokers(testContext(t), list); err != nil || !found["found"] {
 		t.Errorf("with one answer: %v, %v", found, err)
 	}
 }

@@ -51,7 +51,7 @@ func (c *Client) PrefetchedTopicState(ctx context.Context, topic string) TopicSt
 }
 
 func (c *Client) newTopicStatePrefetch() *batching.Prefetch[TopicState] {
-	return newTopicPrefetch(c, topicStateThreshold, topicStateChunk, func(ctx context.Context, names []string) map[string]TopicState {
+	return c.newTopicPrefetch(topicStateThreshold, topicStateChunk, func(ctx context.Context, names []string) map[string]TopicState {
 		responses := make(map[string]TopicState, len(names))
 		for _, state := range c.readTopicStates(ctx, names) {
 			if state.Err == nil && state.MovesErr == nil && (state.ThrottledErr == nil || errors.Is(state.ThrottledErr, ErrNotAuthorized)) {
@@ -116,7 +116,7 @@ func ThrottledReplicasKeys() []string {
 }
 
 func (c *Client) newTopicStateBatcher() *batching.Batcher[string, TopicState] {
-	b := newBatcher(c, opMetadata, c.readTopicStates)
+	b := c.newBatcher(opMetadata, c.readTopicStates)
 	b.Fit = atMost[string](topicStateChunk)
 	// A call that arrives while a request is in progress gets the response to the next one, which was sent
 	// after the call.

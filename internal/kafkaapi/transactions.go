@@ -64,7 +64,7 @@ func (c *Client) listTransactions(ctx context.Context, to transport.Target) ([]s
 	}
 	throttle := func(r *sarama.ListTransactionsResponse) time.Duration { return r.ThrottleTime }
 
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.ListTransactionsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.ListTransactionsResponse]{
 		Message: newMessage(opListTransactions, send, throttle), To: to,
 	})
 	if err != nil {
@@ -129,7 +129,7 @@ func (c *Client) describeTransactions(ctx context.Context, to transport.Target, 
 	}
 	throttle := func(r *sarama.DescribeTransactionsResponse) time.Duration { return r.ThrottleTime }
 
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.DescribeTransactionsResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeTransactionsResponse]{
 		Message: newMessage(opDescribeTransactions, send, throttle), To: to, Entities: len(ids),
 	})
 	if err != nil {

@@ -49,7 +49,7 @@ func (c *Client) CheckViews(ctx context.Context, check func(View) error) error {
 }
 
 func (c *Client) viewOf(ctx context.Context, broker int32) (View, error) {
-	response, err := transport.Send(ctx, c.transport, transport.Request[*sarama.MetadataResponse]{
+	response, err := c.transport.Send(ctx, transport.Request[*sarama.MetadataResponse]{
 		Message: transport.MetadataMessage(nil), To: transport.ToBroker(broker),
 	})
 	if err != nil {

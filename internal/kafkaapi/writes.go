@@ -44,7 +44,7 @@ func (c *Leaders) NewWriteReader(window time.Duration) *WriteReader {
 	send := func(ctx context.Context, selected []selection) []TopicWrites {
 		return c.readWrites(ctx, selected, window)
 	}
-	return &WriteReader{batches: newOffsetsBatcher(c.Client, send)}
+	return &WriteReader{batches: c.newOffsetsBatcher(send)}
 }
 
 // Read returns a result for each topic, in the same order. If the call names partitions, it reads only these.

@@ -95,7 +95,7 @@ func (s *server) ConfigureProvider(ctx context.Context, req *tfprotov6.Configure
 func (s *server) ValidateResourceConfig(ctx context.Context, req *tfprotov6.ValidateResourceConfigRequest) (*tfprotov6.ValidateResourceConfigResponse, error) {
 	s.command().SawConfig(req.TypeName, req.Config, func() bool { return s.isKnown(ctx, req.TypeName, req.Config) })
 
-	resp, err := serve(ctx, s, req, s.frameworkServer.ValidateResourceConfig)
+	resp, err := s.serve(ctx, req, s.frameworkServer.ValidateResourceConfig)
 	if err == nil {
 		resp.Diagnostics = escaped(explainIntegers(resp.Diagnostics))
 	}
@@ -134,11 +134,11 @@ func (s *server) ValidateProviderConfig(ctx context.Context, req *tfprotov6.Vali
 
 func (s *server) UpgradeResourceState(ctx context.Context, req *tfprotov6.UpgradeResourceStateRequest) (*tfprotov6.UpgradeResourceStateResponse, error) {
 	s.command().SawState(req.TypeName, req.RawState)
-	return serve(ctx, s, req, s.frameworkServer.UpgradeResourceState)
+	return s.serve(ctx, req, s.frameworkServer.UpgradeResourceState)
 }
 
 func (s *server) UpgradeResourceIdentity(ctx context.Context, req *tfprotov6.UpgradeResourceIdentityRequest) (*tfprotov6.UpgradeResourceIdentityResponse, error) {
-	return serve(ctx, s, req, s.frameworkServer.UpgradeResourceIdentity)
+	return s.serve(ctx, req, s.frameworkServer.UpgradeResourceIdentity)
 }
 
 func (s *server) ImportResourceState(ctx context.Context, req *tfprotov6.ImportResourceStateRequest) (*tfprotov6.ImportResourceStateResponse, error) {
@@ -149,16 +149,16 @@ func (s *server) ImportResourceState(ctx context.Context, req *tfprotov6.ImportR
 			Detail: "The documentation of " + req.TypeName + " describes its import id. If the id comes from a shell variable, check that the variable is set.",
 		}}}, nil
 	}
-	return serve(ctx, s, req, s.frameworkServer.ImportResourceState)
+	return s.serve(ctx, req, s.frameworkServer.ImportResourceState)
 }
 
 func (s *server) MoveResourceState(ctx context.Context, req *tfprotov6.MoveResourceStateRequest) (*tfprotov6.MoveResourceStateResponse, error) {
-	return serve(ctx, s, req, s.frameworkServer.MoveResourceState)
+	return s.serve(ctx, req, s.frameworkServer.MoveResourceState)
 }
 
 func (s *server) ReadResource(ctx context.Context, req *tfprotov6.ReadResourceRequest) (*tfprotov6.ReadResourceResponse, error) {
 	s.command().SawRefresh(req.TypeName, req.CurrentIdentity)
-	resp, err := serve(ctx, s, req, s.frameworkServer.ReadResource)
+	resp, err := s.serve(ctx, req, s.frameworkServer.ReadResource)
 	if err == nil {
 		var dropped bool
 		if resp.Diagnostics, dropped = s.reportOnce(resp.Diagnostics, false); dropped {
@@ -170,7 +170,7 @@ func (s *server) ReadResource(ctx context.Context, req *tfprotov6.ReadResourceRe
 
 func (s *server) PlanResourceChange(ctx context.Context, req *tfprotov6.PlanResourceChangeRequest) (*tfprotov6.PlanResourceChangeResponse, error) {
 	ctx = s.command().SawPlan(ctx, req.TypeName, req.PriorIdentity)
-	resp, err := serve(ctx, s, req, s.frameworkServer.PlanResourceChange)
+	resp, err := s.serve(ctx, req, s.frameworkServer.PlanResourceChange)
 	if err == nil {
 		// Resources plan their attributes before they send a request, so the planned state is complete
 		// without a connection.
@@ -185,7 +185,7 @@ func (s *server) ApplyResourceChange(ctx context.Context, req *tfprotov6.ApplyRe
 	ctx, end := s.command().BeginWrite(ctx)
 	defer end()
 
-	resp, err := serve(ctx, s, req, s.frameworkServer.ApplyResourceChange)
+	resp, err := s.serve(ctx, req, s.frameworkServer.ApplyResourceChange)
 	if err == nil {
 		resp.Diagnostics, _ = s.reportOnce(resp.Diagnostics, true)
 	}
@@ -193,7 +193,7 @@ func (s *server) ApplyResourceChange(ctx context.Context, req *tfprotov6.ApplyRe
 }
 
 func (s *server) ReadDataSource(ctx context.Context, req *tfprotov6.ReadDataSourceRequest) (*tfprotov6.ReadDataSourceResponse, error) {
-	resp, err := serve(ctx, s, req, s.frameworkServer.ReadDataSource)
+	resp, err := s.serve(ctx, req, s.frameworkServer.ReadDataSource)
 	if err == nil {
 		// In a check block, Terraform turns the error into a warning, so it cannot stand for other errors.
 		for _, d := range escaped(resp.Diagnostics) {
@@ -259,7 +259,7 @@ func escaped(all []*tfprotov6.Diagnostic) []*tfprotov6.Diagnostic {
 }
 
 // serve calls a method of the framework's server with a context that it releases afterwards.
-func serve[Q, A any](ctx context.Context, s *server, request Q, method func(context.Context, Q) (A, error)) (A, error) {
+func (s *server) serve[Q, A any](ctx context.Context, request Q, method func(context.Context, Q) (A, error)) (A, error) {
 	ctx, release := s.contexts.wrap(ctx)
 	defer release()
 	return method(ctx, request)

@@ -37,7 +37,7 @@ func (c Inheritance) causesAt(broker int32) []cause {
 	judge := func(edits []Edit) []Effect { return c.change(broker, edits).Effects(DataLoss) }
 
 	var causes []cause
-	for edits, effect := range added(c, broker, judge, Effect.isWithin) {
+	for edits, effect := range c.added(broker, judge, Effect.isWithin) {
 		causes = append(causes, cause{
 			Effect: effect, others: placesOf(edits[:len(edits)-1]), arrivals: c.Arrivals,
 			requests: requestsOf(edits), resetOf: c.resetBehind(effect, edits, judge), kept: c.valuesGivenUp(effect, edits),

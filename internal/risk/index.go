@@ -50,7 +50,7 @@ func (c Inheritance) SmallerIndex(partitions []Partition) []Finding {
 	var effects []Effect
 	for _, id := range c.brokerIDs() {
 		judge := func(edits []Edit) []Effect { return c.change(id, edits).outgrownIndex(largestAt(id, partitions)) }
-		for edits, effect := range added(c, id, judge, Effect.isSame) {
+		for edits, effect := range c.added(id, judge, Effect.isSame) {
 			effects = append(effects, effect.by(edits))
 		}
 	}

@@ -265,11 +265,11 @@ func (c Inheritance) view(broker int32, edits []Edit, keys []string, ofBroker bo
 
 // added returns what judge finds at a broker for the planned edit with each combination of the earlier ones, unless it
 // is within what a part of that combination has. Each result so belongs to the same edits in every order.
-func added[T Effect | loweredLimit](
-	c Inheritance, broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
+func (c Inheritance) added[T Effect | loweredLimit](
+	broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
 ) iter.Seq2[[]Edit, T] {
 	if c.followsWrites() {
-		return inResult(c, broker, judge, isWithin)
+		return c.inResult(broker, judge, isWithin)
 	}
 
 	return func(yield func([]Edit, T) bool) {
@@ -304,8 +304,8 @@ func added[T Effect | loweredLimit](
 
 // inResult is added for a write of an apply, which has one result. It returns each harm with the edits that it needs,
 // because these decide whether the plan has named the topic or a broker in the ID of the risk.
-func inResult[T Effect | loweredLimit](
-	c Inheritance, broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
+func (c Inheritance) inResult[T Effect | loweredLimit](
+	broker int32, judge func([]Edit) []T, isWithin func(found, other T) bool,
 ) iter.Seq2[[]Edit, T] {
 	return func(yield func([]Edit, T) bool) {
 		for _, found := range judge(c.allEdits()) {

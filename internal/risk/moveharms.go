@@ -18,7 +18,7 @@ func (m Moved) Loss() Loss {
 	for _, r := range m.routes() {
 		judge := func(edits []Edit) []Effect { return r.change(edits).Effects(DataLoss) }
 
-		for edits, effect := range added(r.Inheritance, r.To, judge, Effect.isWithin) {
+		for edits, effect := range r.added(r.To, judge, Effect.isWithin) {
 			isUnreported := effect.hasUnknown && !slices.ContainsFunc(edits, Edit.setsUnknown)
 			if !r.counts(edits) || isUnreported {
 				continue
@@ -46,7 +46,7 @@ func (m Moved) RecordLimits() RecordLimits {
 	for _, r := range m.leaderRoutes() {
 		judge := func(edits []Edit) []loweredLimit { return r.change(edits).loweredLimits() }
 
-		for edits, found := range added(r.Inheritance, r.To, judge, loweredLimit.isWithin) {
+		for edits, found := range r.added(r.To, judge, loweredLimit.isWithin) {
 			if r.counts(edits) {
 				limits.wayOut.add(r, edits, found.config)
 				found.difference = r.explained(found.difference, edits)
@@ -79,7 +79,7 @@ func (m Moved) Outage(capped bool) (findings []Finding) {
 
 	for _, r := range m.leaderRoutes() {
 		floors := func(edits []Edit) []Effect { return r.change(edits).withoutMinimum().Effects(Outage) }
-		for edits, effect := range added(r.Inheritance, r.To, floors, Effect.isSame) {
+		for edits, effect := range r.added(r.To, floors, Effect.isSame) {
 			switch configs := withoutMove(edits); {
 			case len(configs) == 0 || lowestLevel(configs) == TopicLevel:
 				report(m.Topic, r, edits, effect)
@@ -93,7 +93,7 @@ func (m Moved) Outage(capped bool) (findings []Finding) {
 		}
 
 		minimum := func(edits []Edit) []Effect { return r.minimumChange(edits, capped).Effects(Outage) }
-		for edits, effect := range added(r.Inheritance, r.To, minimum, Effect.isSame) {
+		for edits, effect := range r.added(r.To, minimum, Effect.isSame) {
 			object, configs := m.Topic, withoutMove(edits)
 			if len(configs) == 1 && configs[0].Level == DefaultLevel && slices.ContainsFunc(minimum(configs), effect.isSame) {
 				object = ofDefault // only an apply gets here

@@ -58,7 +58,7 @@ func (c Inheritance) Outage(r Replication) []Finding {
 			return c.view(id, edits, layerKeys, false).withoutMinimum().Effects(Outage)
 		}
 
-		for edits, effect := range added(c, id, judge, Effect.isSame) {
+		for edits, effect := range c.added(id, judge, Effect.isSame) {
 			if lowestLevel(edits) == TopicLevel {
 				effects = append(effects, effect.by(edits))
 			}
@@ -77,7 +77,7 @@ func (c Inheritance) BrokerOutageTogether(broker int32, self Self, address strin
 	}
 
 	var effects []Effect
-	for edits, effect := range added(c, broker, judge, Effect.isSame) {
+	for edits, effect := range c.added(broker, judge, Effect.isSame) {
 		if len(edits) > 1 {
 			effects = append(effects, effect.by(edits))
 		}

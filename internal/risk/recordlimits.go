@@ -93,7 +93,7 @@ func (c Inheritance) RecordLimits() RecordLimits {
 	for _, id := range c.brokerIDs() {
 		judge := func(edits []Edit) []loweredLimit { return c.change(id, edits).loweredLimits() }
 
-		for edits, found := range added(c, id, judge, loweredLimit.isWithin) {
+		for edits, found := range c.added(id, judge, loweredLimit.isWithin) {
 			if len(edits) > 1 {
 				found.difference += ", by the planned changes of " + placesOf(edits)
 			}

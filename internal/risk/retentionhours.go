@@ -44,7 +44,7 @@ func (c Inheritance) DroppedHours(change HoursChange) []Finding {
 			return nil
 		}
 
-		for edits := range added(c, id, judge, Effect.isSame) {
+		for edits := range c.added(id, judge, Effect.isSame) {
 			if len(edits) == 1 {
 				alone = append(alone, id)
 			} else if needsEach(edits, lacks) { // otherwise it is the risk of an earlier write

@@ -27,7 +27,7 @@ func (c Inheritance) ReturningConfigs(broker int32, empties func(Edit) bool) []F
 
 		judge := func(edits []Edit) []Effect { return c.effectsOfReturn(broker, edits, removal) }
 		byCombination := map[string][]string{}
-		for edits, effect := range added(c, broker, judge, Effect.isWithin) {
+		for edits, effect := range c.added(broker, judge, Effect.isWithin) {
 			places := placesOf(edits)
 			byCombination[places] = append(byCombination[places], effect.Difference)
 		}

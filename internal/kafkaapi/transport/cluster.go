@@ -113,7 +113,7 @@ func (c *Client) describeCluster(ctx context.Context, cn *conn) (ClusterInfo, er
 		IncludeClusterAuthorizedOperations: c.wantsOperations.Load(),
 	}
 	info := ClusterInfo{operations: noOperations, askedOperations: r.IncludeClusterAuthorizedOperations}
-	response, err := roundTrip(ctx, cn, describeClusterMessage(r), 0)
+	response, err := cn.roundTrip(ctx, describeClusterMessage(r), 0)
 	if errors.Is(err, ErrUnsupported) || err == nil && response.Err == sarama.ErrUnsupportedVersion {
 		return info, info.describeByMetadata(ctx, cn)
 	}
@@ -134,7 +134,7 @@ func (c *Client) describeCluster(ctx context.Context, cn *conn) (ClusterInfo, er
 // describeByMetadata is for clusters without DescribeCluster, before Kafka 2.8.
 func (i *ClusterInfo) describeByMetadata(ctx context.Context, cn *conn) error {
 	// Null, and in version 0 also an empty list, stands for all topics.
-	response, err := roundTrip(ctx, cn, MetadataMessage([]string{}), 1)
+	response, err := cn.roundTrip(ctx, MetadataMessage([]string{}), 1)
 	if err != nil {
 		return err
 	}

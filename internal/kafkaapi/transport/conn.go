@@ -155,7 +155,7 @@ func oldestOffered(versions map[int16]sarama.ApiVersionsResponseKey) int16 {
 
 // roundTrip sends a message in the newest version that both sides know, but at least in minVersion,
 // and returns the response. Sarama has no minimum: it would drop the fields that a version lacks.
-func roundTrip[Response any](ctx context.Context, cn *conn, m Message[Response], minVersion int16) (Response, error) {
+func (cn *conn) roundTrip[Response any](ctx context.Context, m Message[Response], minVersion int16) (Response, error) {
 	var response Response
 	supported, ok := cn.versions[m.Key]
 	version := min(m.MaxVersion, supported.MaxVersion)

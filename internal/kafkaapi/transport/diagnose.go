@@ -213,7 +213,7 @@ func (c *Client) probeSASL(ctx context.Context, address string) []string {
 	}
 	// The broker rejects a handshake without a mechanism with a list of those that it supports.
 	// Sarama sends a handshake only in a login, and drops that list.
-	response, err := roundTrip(ctx, cn, Frame[*kmsg.SASLHandshakeResponse](kmsg.NewPtrSASLHandshakeRequest()), 0)
+	response, err := cn.roundTrip(ctx, Frame[*kmsg.SASLHandshakeResponse](kmsg.NewPtrSASLHandshakeRequest()), 0)
 	if err != nil {
 		return nil
 	}

@@ -20,7 +20,7 @@ func (c *Client) Responds(ctx context.Context, address string) bool {
 
 	cn, err := c.connection(ctx, address)
 	if err == nil {
-		_, err = roundTrip(ctx, cn, MetadataMessage([]string{}), 1)
+		_, err = cn.roundTrip(ctx, MetadataMessage([]string{}), 1)
 	}
 	return c.release(cn, err) == nil
 }
@@ -28,7 +28,7 @@ func (c *Client) Responds(ctx context.Context, address string) bool {
 // IsRegistered reports whether the target lists a broker. Before Kafka 4.0, it lists only live ones.
 func (c *Client) IsRegistered(ctx context.Context, at Target, id int32) (bool, error) {
 	r := &sarama.DescribeClusterRequest{EndpointType: brokerEndpoints, IncludeFencedBrokers: true}
-	response, err := Send(ctx, c, Request[*sarama.DescribeClusterResponse]{Message: describeClusterMessage(r), To: at})
+	response, err := c.Send(ctx, Request[*sarama.DescribeClusterResponse]{Message: describeClusterMessage(r), To: at})
 	if err != nil {
 		return false, err
 	}

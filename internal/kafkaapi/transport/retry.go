@@ -21,14 +21,14 @@ const MaxTries = 4
 // Send sends a request until a broker responds. If one broker fails, it tries another one that can
 // process the request, or the same one after a pause. The errors are those of connecting,
 // *BrokerError, *LostError, ErrUnsupported, and the context's.
-func Send[Response any](ctx context.Context, c *Client, r Request[Response]) (Response, error) {
+func (c *Client) Send[Response any](ctx context.Context, r Request[Response]) (Response, error) {
 	var none Response
 	ctx, end, err := c.begin(ctx)
 	if err != nil {
 		return none, err
 	}
 	defer end()
-	for t := newTries(c, r); ; {
+	for t := c.newTries(r); ; {
 		b, err := t.next(ctx)
 		if err != nil {
 			return none, err
@@ -40,7 +40,7 @@ func Send[Response any](ctx context.Context, c *Client, r Request[Response]) (Re
 		var response Response
 		cn, err := c.connection(tryCtx, b.Address)
 		if err == nil {
-			response, err = roundTrip(tryCtx, cn, r.Message, r.MinVersion)
+			response, err = cn.roundTrip(tryCtx, r.Message, r.MinVersion)
 		}
 		cancel()
 		logRequest(ctx, b, cn, nameOf(t.key), r.Entities, start, err)
@@ -75,7 +75,7 @@ type tries struct {
 	firstSilent *BrokerError
 }
 
-func newTries[Response any](c *Client, r Request[Response]) *tries {
+func (c *Client) newTries[Response any](r Request[Response]) *tries {
 	return &tries{
 		client: c, key: r.Message.Key, to: r.To, write: r.Write, spread: r.Spread,
 		forwarded: r.Message.Forwarded && !r.Local,

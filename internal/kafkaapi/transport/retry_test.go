@@ -57,7 +57,7 @@ func TestRequestsAvoidBusyAndFailedBrokers(t *testing.T) {
 			for _, id := range tt.throttled {
 				c.pool(address[id]).throttled.set(time.Hour)
 			}
-			tries := newTries(c, Request[struct{}]{To: tt.target, Spread: tt.spread})
+			tries := c.newTries(Request[struct{}]{To: tt.target, Spread: tt.spread})
 			tries.counts = map[int32]int{1: tt.tried[1], 2: tt.tried[2], 3: tt.tried[3]}
 			cluster := Cluster{ControllerID: 3, Brokers: []Broker{{ID: 1, Address: address[1]}, {ID: 2, Address: address[2]}, {ID: 3, Address: address[3]}}}
 			if got := tries.best(cluster); got.ID != tt.want {
@@ -68,7 +68,7 @@ func TestRequestsAvoidBusyAndFailedBrokers(t *testing.T) {
 }
 
 func TestFirstSilentBrokerIsRemembered(t *testing.T) {
-	tries := newTries(New(Options{}), Request[struct{}]{To: ToController})
+	tries := New(Options{}).newTries(Request[struct{}]{To: ToController})
 	for id, cause := range []error{io.EOF, errNoResponse, errNoResponse} {
 		if err := tries.failed(t.Context(), Broker{ID: int32(id)}, true, cause); err != nil {
 			t.Fatal(err)
@@ -85,7 +85,7 @@ func TestFailedAndThrottledBrokersAreAvoided(t *testing.T) {
 	if p.avoided.isRunning() || p.throttled.isRunning() {
 		t.Error("a new broker is avoided")
 	}
-	tries := newTries(c, Request[*sarama.MetadataResponse]{Message: MetadataMessage(nil)})
+	tries := c.newTries(Request[*sarama.MetadataResponse]{Message: MetadataMessage(nil)})
 	b := Broker{ID: 1, Address: "kafka-1:9092"}
 	if err := tries.failed(t.Context(), b, true, errNoResponse); err != nil || !p.avoided.isRunning() {
 		t.Errorf("a broker that failed is not avoided: %v", err)
