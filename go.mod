@@ -2,6 +2,8 @@ module github.com/kafka-layout/terraform-provider-kafka
 
 go 1.27.0
 
+toolchain go1.27.5
+
 require (
 	github.com/IBM/sarama v1.63.0
 	github.com/Shopify/toxiproxy/v2 v2.13.0
