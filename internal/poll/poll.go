@@ -8,7 +8,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
+	"github.com/cenkalti/backoff/v7"
 )
 
 var errNotYet = errors.New("not yet")
@@ -27,7 +27,7 @@ func Until(ctx context.Context, first, last time.Duration, done func() (bool, er
 		}
 		return struct{}{}, nil
 	}, backoff.WithBackOff(pauses), backoff.WithMaxElapsedTime(0))
-	return err
+	return backoff.LastError(err)
 }
 
 // UntilAfterPause is [Until] with a pause before the first call, for a change that takes a moment
