@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/text"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 )
@@ -50,14 +50,16 @@ func expectSections(t *testing.T, summary string, headings ...string) map[string
 	t.Helper()
 	source, sections := []byte(summary), map[string]string{}
 	var found []string
-	for node := goldmark.DefaultParser().Parse(text.NewReader(source)).FirstChild(); node != nil; node = node.NextSibling() {
-		switch content := string(node.Lines().Value(source)); {
-		case node.Kind() == ast.KindHeading:
-			found = append(found, content)
-		case node.Kind() == ast.KindCodeBlock && len(found) > 0:
-			sections[found[len(found)-1]] += content
+	for node := range parser.New().Parse(source).Children() {
+		heading, isHeading := node.(*ast.Heading)
+		code, isCode := node.(*ast.CodeBlock)
+		switch {
+		case isHeading:
+			found = append(found, text.NewLinesFromSegments(heading.Source()).Str(source))
+		case isCode && code.CodeBlockKind == ast.CodeBlockKindIndented && len(found) > 0:
+			sections[found[len(found)-1]] += code.Value.Str(source)
 		default:
-			t.Errorf("The summary has a %s: %s", node.Kind(), content)
+			t.Errorf("The summary has a %s:\n%s", node.Kind(), summary)
 		}
 	}
 

@@ -3,41 +3,40 @@
 package main
 
 import (
-	"fmt"
+	"bytes"
 	"regexp"
-	"strings"
 	"unicode"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/parser"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/parser"
 )
 
 // page has the links and the anchors of a Markdown file.
 type page struct {
 	links   []string
-	anchors anchors
+	anchors map[string]bool
 }
 
 // htmlAnchor matches the anchors that tfplugindocs writes for nested attributes.
 var htmlAnchor = regexp.MustCompile(`<a id="([^"]+)">`)
 
 func parse(source []byte) *page {
-	p := &page{anchors: anchors{}}
+	p := &page{anchors: map[string]bool{}}
 	for _, found := range htmlAnchor.FindAllSubmatch(source, -1) {
-		p.anchors.Put(found[1])
+		p.anchors[string(found[1])] = true
 	}
-	markdown := goldmark.New(goldmark.WithParserOptions(parser.WithAutoHeadingID()))
-	document := markdown.Parser().Parse(text.NewReader(source), parser.WithContext(parser.NewContext(parser.WithIDs(p.anchors))))
+	document := parser.New(parser.WithAutoHeadingID(), parser.WithIDGenerator(headingIDs{})).Parse(source)
 	// The function below returns no error.
 	_ = ast.Walk(document, func(node ast.Node, entering bool) (ast.WalkStatus, error) {
 		if entering {
 			switch node := node.(type) {
+			case *ast.Heading:
+				id, _ := node.Attribute("id")
+				p.anchors[id.Str(source)] = true
 			case *ast.Link:
-				p.links = append(p.links, string(node.Destination))
+				p.links = append(p.links, node.Destination.Value(source))
 			case *ast.Image:
-				p.links = append(p.links, string(node.Destination))
+				p.links = append(p.links, node.Destination.Value(source))
 			}
 		}
 		return ast.WalkContinue, nil
@@ -45,14 +44,13 @@ func parse(source []byte) *page {
 	return p
 }
 
-// anchors are the anchors of a page. As parser.IDs, they name headings like GitHub and the Registry
-// do: "Import `kafka_topic`" becomes import-kafka_topic, and the next such heading
-// import-kafka_topic-1.
-type anchors map[string]bool
+// headingIDs names headings like GitHub and the Registry do: "Import `kafka_topic`" becomes
+// import-kafka_topic. The parser makes the next such heading import-kafka_topic-1.
+type headingIDs struct{}
 
 // Generate returns the anchor of a heading.
-func (a anchors) Generate(heading []byte, _ ast.NodeKind) []byte {
-	name := strings.Map(func(r rune) rune {
+func (headingIDs) Generate(heading []byte, _ ast.NodeKind) []byte {
+	return bytes.Map(func(r rune) rune {
 		switch {
 		case r == ' ':
 			return '-'
@@ -61,14 +59,5 @@ func (a anchors) Generate(heading []byte, _ ast.NodeKind) []byte {
 		default:
 			return -1
 		}
-	}, strings.TrimSpace(string(heading)))
-	unique := name
-	for i := 1; a[unique]; i++ {
-		unique = fmt.Sprintf("%s-%d", name, i)
-	}
-	a[unique] = true
-	return []byte(unique)
+	}, bytes.TrimSpace(heading))
 }
-
-// Put adds an anchor.
-func (a anchors) Put(anchor []byte) { a[string(anchor)] = true }
