@@ -29,37 +29,33 @@ func (t NewTopic) withCountsOf(defaults NewTopic) NewTopic {
 
 // WithDefaultCounts returns the topic with the defaults of the cluster for the counts that are 0. It takes them from
 // a validation if it can, because that needs no permission on the cluster. Confluent Server is an exception.
+// A principal that may not create the topic validates the stand-in. If it finds no defaults, it gets the denial.
 func (c *Client) WithDefaultCounts(ctx context.Context, t NewTopic) (NewTopic, error) {
 	if !t.usesDefaultCounts() {
 		return t, nil
 	}
 
 	defaults, err := c.ValidateTopic(ctx, t)
-	switch {
 	// If a topic has a constraint, no check would notice that the controller's default has fewer replicas than the brokers'.
-	case c.Abilities().HasConstraints, errors.Is(err, ErrNotValidated), err == nil && (defaults.Partitions <= 0 || defaults.ReplicationFactor <= 0):
+	needsBrokers := c.Abilities().HasConstraints || errors.Is(err, ErrNotValidated)
+
+	var denied error
+	if !needsBrokers && errors.Is(err, ErrNotAuthorized) {
+		denied = err
+		defaults, err = c.ValidateStandIn(ctx, t)
+		needsBrokers = err != nil
+	}
+	if needsBrokers || err == nil && (defaults.Partitions <= 0 || defaults.ReplicationFactor <= 0) {
 		defaults, err = c.defaultCounts(ctx)
-	case errors.Is(err, ErrNotAuthorized):
-		return c.withDefaultCountsOfStandIn(ctx, t, err)
 	}
 
 	if t = t.withCountsOf(defaults); err == nil && t.usesDefaultCounts() {
 		err = ErrNoDefaultCounts
 	}
-	return t, err
-}
-
-// withDefaultCountsOfStandIn is WithDefaultCounts for a principal that may not create the topic. It returns denied if
-// it finds no defaults.
-func (c *Client) withDefaultCountsOfStandIn(ctx context.Context, t NewTopic, denied error) (NewTopic, error) {
-	defaults, err := c.ValidateStandIn(ctx, t)
-	if err != nil || defaults.Partitions <= 0 || defaults.ReplicationFactor <= 0 {
-		defaults, err = c.defaultCounts(ctx)
-	}
 	if err != nil {
-		return t, denied
+		return t, cmp.Or(denied, err)
 	}
-	return t.withCountsOf(defaults), nil
+	return t, nil
 }
 
 // defaultCounts returns a topic with the default counts in the configs of the controller, or with KRaft of a broker.
