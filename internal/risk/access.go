@@ -111,7 +111,8 @@ func (a access) named(needs []need, field func(ACL) string, others string) []str
 	var values []string
 	for _, n := range needs {
 		for acl := range a.on(n.resource) {
-			values = append(values, field(acl), field(a.changes.Leaving[acl]))
+			successor, _ := a.changes.successor(acl)
+			values = append(values, field(acl), field(successor))
 		}
 		for _, d := range a.changes.denies {
 			if d.widest().scope().covers(n.resource) {

@@ -5,7 +5,6 @@ package risk
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
@@ -26,6 +25,8 @@ type ACLChanges struct {
 	givenUp map[ACL]ACL
 	// declared has the ACLs that a resource begins to declare, and created those of resources without a prior state.
 	declared, created map[ACL]bool
+	// skipsUnknown says that successor leaves out the removals that are not known. See withoutUnknown.
+	skipsUnknown bool
 	// denies has the new Denies.
 	denies []ACL
 	// withoutLogin has the principals of deleted credentials, and keepers the searches of keepsLogin.
@@ -111,12 +112,21 @@ func (c *ACLChanges) isUnknown(acl ACL) bool {
 	return !acl.isKnown() || successor != ACL{} && !successor.isKnown()
 }
 
-// withoutUnknown returns a copy that has only the removals and Denies that are known.
+// withoutUnknown returns a view for judgeUse that has only the removals and Denies that are known. It shares Leaving,
+// because a plan can have thousands of removals, and needs a view for each.
 func (c *ACLChanges) withoutUnknown() *ACLChanges {
 	known := *c
-	known.Leaving, known.denies = maps.Clone(c.Leaving), slices.DeleteFunc(slices.Clone(c.denies), c.isUnknown)
-	maps.DeleteFunc(known.Leaving, func(acl, _ ACL) bool { return c.isUnknown(acl) })
+	known.skipsUnknown, known.denies = true, slices.DeleteFunc(slices.Clone(c.denies), c.isUnknown)
 	return &known
+}
+
+// successor returns the entry of an ACL in Leaving.
+func (c *ACLChanges) successor(acl ACL) (successor ACL, leaves bool) {
+	if c.skipsUnknown && c.isUnknown(acl) {
+		return ACL{}, false
+	}
+	successor, leaves = c.Leaving[acl]
+	return successor, leaves
 }
 
 // WithoutRepeated leaves out the risks that an earlier change has reported with the same ID and title. A retired application
@@ -135,7 +145,7 @@ func (c *ACLChanges) WithoutRepeated(change ACLChange, findings []Finding) []Fin
 
 // keeps reports whether an ACL stays, or is updated to one that matches.
 func (c *ACLChanges) keeps(acl ACL, matches func(successor ACL) bool) bool {
-	successor, leaves := c.Leaving[acl]
+	successor, leaves := c.successor(acl)
 	return !leaves || successor.isKnown() && matches(successor)
 }
 

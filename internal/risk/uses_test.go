@@ -4,6 +4,7 @@ package risk
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -342,5 +343,38 @@ func TestHiddenTransactionalIDsHaveTheirOwnNoteInEveryOrder(t *testing.T) {
 		if verdicts(found) != "note note" || found[0].Summary == found[1].Summary || strings.Count(detailsOf(found), "IDs are hidden.") != 1 {
 			t.Errorf("%q: %v", plan, found)
 		}
+	}
+}
+
+func TestKnownRemovalAfterAnUpdateToAnUnknownACL(t *testing.T) {
+	const topic, prefix, group = "Allow app Read Topic orders", "Allow app Read Topic ord+", "Allow app Read Group billing"
+	reader := Use{Topic: "orders", Group: "billing"}
+
+	for _, c := range []struct {
+		acls          []string
+		removed, want string
+	}{
+		{[]string{topic, group}, group, "outage:orders"},
+		{[]string{topic, prefix, group}, prefix, "outage:orders?"},
+	} {
+		findings := outagesOf(clusterWith(terraform, c.acls...), reader, topic+" > Allow app Read Topic ?", "-"+c.removed)
+		if got := verdicts(findings[len(findings)-1:]); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestKnownChangesAreJudgedWithoutACopyOfAllChanges(t *testing.T) {
+	allocations := func(removals int) float64 {
+		changes := NewACLChanges()
+		changes.Record(ACLChange{Added: entry("Deny app Write Topic ?")}, false)
+		for i := range removals {
+			changes.Record(ACLChange{Removed: entry("Allow app Write Topic orders-" + strconv.Itoa(i))}, false)
+		}
+		return testing.AllocsPerRun(10, func() { changes = changes.withoutUnknown() })
+	}
+
+	if few, many := allocations(3), allocations(3000); many > few {
+		t.Errorf("%v allocations for 3 removals, and %v for 3,000", few, many)
 	}
 }
