@@ -28,6 +28,8 @@ func logins(texts ...string) fact {
 	}
 }
 
+func damaged(user string) fact { return func(c *fakeCluster) { c.damagedUser = user } }
+
 func deleteLogin(text string) Credentials { return Credentials{Deleted: login(text)} }
 
 func notedLogin(text string) Credentials { return Credentials{Deleted: login(text), MustGoOn: true} }
@@ -48,9 +50,10 @@ func loginCases() map[string]cases {
 			"an open cluster": {
 				given: producer.and(brokerHas(1, "allow.everyone.if.no.acl.found=true")), change: deleted, want: stops(),
 			},
-			"two ACLs that cover each other": {given: producer.and(acls("Allow app All Topic ord*")), change: deleted, want: stops()},
-			"beside an administrator":        {given: producer.and(acls("Allow admin All Topic *")), change: deleted, want: stops(`"User:admin"`)},
-			"both mechanisms":                {given: both, earlier: []Change{deleteLogin("app 256")}, change: deleted, want: stops()},
+			"beside a user that cannot be listed": {given: producer.and(damaged("green")), change: deleted, want: stops()},
+			"two ACLs that cover each other":      {given: producer.and(acls("Allow app All Topic ord*")), change: deleted, want: stops()},
+			"beside an administrator":             {given: producer.and(acls("Allow admin All Topic *")), change: deleted, want: stops(`"User:admin"`)},
+			"both mechanisms":                     {given: both, earlier: []Change{deleteLogin("app 256")}, change: deleted, want: stops()},
 			"both users": {
 				given: shared, earlier: []Change{deleteLogin("green 512")}, change: deleted, want: stops(`"User:app", "User:green"`),
 			},
@@ -75,6 +78,9 @@ func loginCases() map[string]cases {
 			"credentials": {
 				given: producer.and(denied(readCredentials)), change: deleted,
 				want: want{unchecked("outage:credential/app", reasonFor(readCredentials)).quiet()},
+			},
+			"the user's credentials": {
+				given: producer.and(damaged("app")), change: deleted, want: want{unchecked("outage:credential/app", "UNKNOWN_SERVER_ERROR").quiet()},
 			},
 			"records": {
 				given: producer.and(denied(readWrites)), change: deleted,
