@@ -57,6 +57,8 @@ const (
 	logEnd = math.MinInt64 + iota
 	// replicaStart is that for the first offset of any replica. Only the leader answers sarama.OffsetOldest.
 	replicaStart
+	// logMaxTimestamp is maxTimestamp for the whole log, including the records that are not yet replicated.
+	logMaxTimestamp
 )
 
 // debuggingReplica gets the end of the log for sarama.OffsetNewest, and an answer from followers. It needs the same permission as a consumer.
@@ -192,6 +194,11 @@ func (c *Leaders) askSpecial(ctx context.Context, topics []TopicDescription, at 
 }
 
 func specialRequests(topics []TopicDescription, at int64) map[int32]*kmsg.ListOffsetsRequest {
+	empty := kmsg.NewListOffsetsRequest()
+	if at == logMaxTimestamp {
+		empty.ReplicaID, at = debuggingReplica, maxTimestamp
+	}
+
 	requests := map[int32]*kmsg.ListOffsetsRequest{}
 	for _, topic := range topics {
 		byLeader := map[int32][]kmsg.ListOffsetsRequestTopicPartition{}
@@ -205,7 +212,7 @@ func specialRequests(topics []TopicDescription, at int64) map[int32]*kmsg.ListOf
 
 		for leader, partitions := range byLeader {
 			if requests[leader] == nil {
-				requests[leader] = kmsg.NewPtrListOffsetsRequest()
+				requests[leader] = new(empty)
 			}
 			requests[leader].Topics = append(requests[leader].Topics, kmsg.ListOffsetsRequestTopic{Topic: topic.Name, Partitions: partitions})
 		}

@@ -40,14 +40,21 @@ type OffsetReader struct {
 	batches batching.Batcher[offsetsRequest, TopicOffsets]
 
 	mu sync.Mutex
-	// prefetched has a prefetch for each maximum age.
-	prefetched map[int64]*batching.Prefetch[TopicOffsets]
+	// prefetched has a prefetch for each cut-off.
+	prefetched map[cutOff]*batching.Prefetch[TopicOffsets]
 }
 
 type offsetsRequest struct {
 	selection
+	cutOff
+}
+
+// cutOff says which record of a partition is the first to ask for.
+type cutOff struct {
 	// maxAge is in milliseconds, or one of the constants below.
 	maxAge int64
+	// at is the time from which the age counts back. If it is zero, that is the time of the request.
+	at time.Time
 }
 
 const (
@@ -66,7 +73,7 @@ const (
 func (c *Leaders) NewOffsetReader() *OffsetReader {
 	return &OffsetReader{
 		client:     c,
-		prefetched: map[int64]*batching.Prefetch[TopicOffsets]{},
+		prefetched: map[cutOff]*batching.Prefetch[TopicOffsets]{},
 		batches: batching.Batcher[offsetsRequest, TopicOffsets]{
 			Doing:   waiting[offsetsRequest](opListOffsets),
 			Workers: 1,
@@ -80,28 +87,33 @@ func (c *Leaders) NewOffsetReader() *OffsetReader {
 
 // All returns the range of all records of a topic.
 func (r *OffsetReader) All(ctx context.Context, topic string, only ...int32) TopicOffsets {
-	return r.read(ctx, offsetsRequest{selection{topic, only}, anyAge})
+	return r.read(ctx, offsetsRequest{selection{topic, only}, cutOff{maxAge: anyAge}})
 }
 
 // NewerThan returns the first records whose timestamps are at most so many milliseconds old, without End.
 func (r *OffsetReader) NewerThan(ctx context.Context, topic string, maxAge int64, only ...int32) TopicOffsets {
-	return r.read(ctx, offsetsRequest{selection{topic, only}, maxAge})
+	return r.read(ctx, offsetsRequest{selection{topic, only}, cutOff{maxAge: maxAge}})
+}
+
+// Since is NewerThan for the first records whose timestamps are not before a fixed time.
+func (r *OffsetReader) Since(ctx context.Context, topic string, since time.Time, only ...int32) TopicOffsets {
+	return r.read(ctx, offsetsRequest{selection{topic, only}, cutOff{at: since}})
 }
 
 // Local returns the first records that are on the disks of the leaders, without End. Earlier ones are only in tiered
 // storage. The error is ErrUnsupported before Kafka 3.5.
 func (r *OffsetReader) Local(ctx context.Context, topic string, only ...int32) TopicOffsets {
-	return r.read(ctx, offsetsRequest{selection{topic, only}, onlyLocal})
+	return r.read(ctx, offsetsRequest{selection{topic, only}, cutOff{maxAge: onlyLocal}})
 }
 
 // Partitions returns a topic without offsets.
 func (r *OffsetReader) Partitions(ctx context.Context, topic string) TopicDescription {
-	return r.read(ctx, offsetsRequest{selection{topic: topic}, noOffsets}).TopicDescription
+	return r.read(ctx, offsetsRequest{selection{topic: topic}, cutOff{maxAge: noOffsets}}).TopicDescription
 }
 
 func (r *OffsetReader) read(ctx context.Context, request offsetsRequest) TopicOffsets {
 	if len(request.only) == 0 {
-		if found, ok := r.prefetch(request.maxAge).Take(ctx, request.topic); ok {
+		if found, ok := r.prefetch(request.cutOff).Take(ctx, request.topic); ok {
 			return found
 		}
 	}
@@ -111,14 +123,14 @@ func (r *OffsetReader) read(ctx context.Context, request offsetsRequest) TopicOf
 	return found
 }
 
-func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
+func (r *OffsetReader) prefetch(first cutOff) *batching.Prefetch[TopicOffsets] {
 	fetch := func(ctx context.Context, names []string) map[string]TopicOffsets {
-		if maxAge >= 0 { // reads of tiered storage are too slow to send them for topics that nobody has asked for
+		if first.maxAge >= 0 { // reads of tiered storage are too slow to send them for topics that nobody has asked for
 			tiered := r.client.mayBeTiered(ctx, names)
 			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return tiered[name] })
 		}
 
-		requests := convert(names, func(name string) offsetsRequest { return offsetsRequest{selection{topic: name}, maxAge} })
+		requests := convert(names, func(name string) offsetsRequest { return offsetsRequest{selection{topic: name}, first} })
 		responses := make(map[string]TopicOffsets, len(names))
 		for _, found := range r.client.readOffsets(ctx, requests) {
 			responses[found.Name] = found // also errors, or each topic would wait for the same timeout again
@@ -128,10 +140,10 @@ func (r *OffsetReader) prefetch(maxAge int64) *batching.Prefetch[TopicOffsets] {
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.prefetched[maxAge] == nil {
-		r.prefetched[maxAge] = r.client.newTopicPrefetch(offsetsThreshold, maxNames, fetch)
+	if r.prefetched[first] == nil {
+		r.prefetched[first] = r.client.newTopicPrefetch(offsetsThreshold, maxNames, fetch)
 	}
-	return r.prefetched[maxAge]
+	return r.prefetched[first]
 }
 
 // FirstOffsetsAt returns the first offsets of the replicas on one broker, which may be a follower. It leaves out the
@@ -191,7 +203,7 @@ func (c *Leaders) requestOffsets(ctx context.Context, requests []offsetsRequest)
 		case anyAge:
 			firstTimes[r.topic], endTimes[r.topic] = sarama.OffsetOldest, sarama.OffsetNewest
 		default:
-			firstTimes[r.topic] = max(time.Now().UnixMilli()-r.maxAge, 0)
+			firstTimes[r.topic] = max(cmp.Or(r.at, time.Now()).UnixMilli()-r.maxAge, 0)
 		}
 	}
 	first, end := c.askLeaders(ctx, topics, firstTimes), c.askLeaders(ctx, topics, endTimes)

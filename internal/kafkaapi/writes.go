@@ -30,8 +30,10 @@ type PartitionWrites struct {
 type TopicWrites struct {
 	Partitions []PartitionWrites
 	// At is a time after the brokers answered.
-	At  time.Time
-	Err error
+	At time.Time
+	// Delay is the time from the lookup of FirstRecent to At. The window of that lookup began so much earlier.
+	Delay time.Duration
+	Err   error
 }
 
 // WriteReader reads the timestamps of the latest records (ListOffsets 2). Concurrent calls share requests.
@@ -62,12 +64,14 @@ func (c *Leaders) readWrites(ctx context.Context, selected []selection, window t
 	c.repeat(ctx, func() (again bool) {
 		topics := c.describeSelected(ctx, selected)
 		answers := writeAnswers{
-			local:  c.askSpecial(ctx, topics, earliestLocal, earliestLocalVersion),
-			start:  c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest)),
-			end:    c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest)),
-			recent: c.askLeaders(ctx, topics, sameTime(topics, time.Now().Add(-window).UnixMilli())),
-			newest: c.askSpecial(ctx, topics, maxTimestamp, maxTimestampVersion),
+			local:   c.askSpecial(ctx, topics, earliestLocal, earliestLocalVersion),
+			start:   c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetOldest)),
+			end:     c.askLeaders(ctx, topics, sameTime(topics, sarama.OffsetNewest)),
+			askedAt: time.Now().Truncate(time.Millisecond), // the precision of timestamps
 		}
+		answers.recent = c.askLeaders(ctx, topics, sameTime(topics, answers.askedAt.Add(-window).UnixMilli()))
+		answers.newest = c.askSpecial(ctx, topics, maxTimestamp, maxTimestampVersion)
+		c.askForUnreplicated(ctx, topics, answers)
 
 		found = convert(topics, answers.of)
 		for i, topic := range topics {
@@ -78,36 +82,80 @@ func (c *Leaders) readWrites(ctx context.Context, selected []selection, window t
 	return found
 }
 
+// unreplicatedLookups is the most that askForUnreplicated sends for a partition. It needs another one if a record has
+// arrived during the lookup.
+const unreplicatedLookups = 3
+
+// askForUnreplicated completes answers.newest. A consumer gets no record for the highest timestamp while that record is
+// above the high watermark, which on a busy topic is most of the time. debuggingReplica gets it, but not every platform
+// has that ID, so an error leaves the first answer.
+func (c *Leaders) askForUnreplicated(ctx context.Context, topics []TopicDescription, answers writeAnswers) {
+	calls := answers.newest
+	for range unreplicatedLookups {
+		topics = answers.withoutNewest(topics, calls)
+		calls = c.askSpecial(ctx, topics, logMaxTimestamp, maxTimestampVersion)
+
+		for _, topic := range topics {
+			for _, p := range topic.Partitions {
+				if block, err := blockOf(calls[p.Leader], topic.Name, p.Partition); err == nil {
+					answers.newest[p.Leader].response.Blocks[topic.Name][p.Partition] = &block
+				}
+			}
+		}
+	}
+}
+
 // writeAnswers has the responses of the leaders, by their IDs.
 type writeAnswers struct {
 	local, start, end, recent, newest map[int32]*leaderCall
+	// askedAt is the end of the window of recent.
+	askedAt time.Time
+}
+
+// withoutNewest returns the topics with only the partitions that have local records, and an empty answer in calls.
+func (a writeAnswers) withoutNewest(topics []TopicDescription, calls map[int32]*leaderCall) []TopicDescription {
+	return convert(topics, func(topic TopicDescription) TopicDescription {
+		left := TopicDescription{Name: topic.Name}
+		for _, p := range topic.Partitions {
+			writes, writesErr := a.ofPartition(topic.Name, p)
+			block, err := blockOf(calls[p.Leader], topic.Name, p.Partition)
+			if writesErr == nil && err == nil && block.Offset < 0 && writes.End > max(writes.Start, writes.Local) {
+				left.Partitions = append(left.Partitions, p)
+			}
+		}
+		return left
+	})
 }
 
 func (a writeAnswers) of(topic TopicDescription) TopicWrites {
-	found := TopicWrites{At: time.Now(), Err: topic.Err}
+	now := time.Now()
+	found := TopicWrites{At: now, Delay: now.Sub(a.askedAt), Err: topic.Err}
 	for _, p := range topic.Partitions {
-		start, startErr := blockOf(a.start[p.Leader], topic.Name, p.Partition)
-		end, endErr := blockOf(a.end[p.Leader], topic.Name, p.Partition)
-		recent, recentErr := blockOf(a.recent[p.Leader], topic.Name, p.Partition)
-		newest, newestErr := blockOf(a.newest[p.Leader], topic.Name, p.Partition)
-		if errors.Is(newestErr, ErrUnsupported) {
-			newestErr = nil
+		writes, err := a.ofPartition(topic.Name, p)
+		if found.Err = cmp.Or(found.Err, err); err == nil {
+			found.Partitions = append(found.Partitions, writes)
 		}
-		local, localErr := blockOf(a.local[p.Leader], topic.Name, p.Partition)
-		if errors.Is(localErr, ErrUnsupported) {
-			localErr = nil
-		}
-
-		if err := cmp.Or(startErr, endErr, recentErr, newestErr, localErr); err != nil {
-			found.Err = cmp.Or(found.Err, err)
-			continue
-		}
-		found.Partitions = append(found.Partitions, PartitionWrites{
-			ID: p.Partition, Leader: p.Leader, Start: start.Offset, End: end.Offset, Local: local.Offset,
-			FirstRecent: stampOf(recent), Newest: stampOf(newest),
-		})
 	}
 	return found
+}
+
+func (a writeAnswers) ofPartition(topic string, p PartitionDescription) (PartitionWrites, error) {
+	start, startErr := blockOf(a.start[p.Leader], topic, p.Partition)
+	end, endErr := blockOf(a.end[p.Leader], topic, p.Partition)
+	recent, recentErr := blockOf(a.recent[p.Leader], topic, p.Partition)
+	newest, newestErr := blockOf(a.newest[p.Leader], topic, p.Partition)
+	if errors.Is(newestErr, ErrUnsupported) {
+		newestErr = nil
+	}
+	local, localErr := blockOf(a.local[p.Leader], topic, p.Partition)
+	if errors.Is(localErr, ErrUnsupported) {
+		localErr = nil
+	}
+
+	return PartitionWrites{
+		ID: p.Partition, Leader: p.Leader, Start: start.Offset, End: end.Offset, Local: local.Offset,
+		FirstRecent: stampOf(recent), Newest: stampOf(newest),
+	}, cmp.Or(startErr, endErr, recentErr, newestErr, localErr)
 }
 
 func stampOf(block sarama.OffsetResponseBlock) history.Stamp {

@@ -142,7 +142,8 @@ func (w Writers) busiest() userLoad {
 // rate returns the bytes per second between the first and the last record of the last hour, if all records are
 // equally large.
 func (p observed) rate() float64 {
-	if p.End <= p.Start || !p.writes().Recent() {
+	// FirstRecent is missing if none of the recent records is replicated yet.
+	if p.End <= p.Start || p.FirstRecent.Time.IsZero() || !p.writes().Recent() {
 		return 0
 	}
 

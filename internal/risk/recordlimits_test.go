@@ -17,24 +17,45 @@ func TestRecentWrites(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	for name, c := range map[string]struct {
 		first, newest Stamp
+		delay         time.Duration
 		notRead, want string
 	}{
 		"empty":             {want: "false false"},
 		"idle":              {newest: stampAt(9, -2*time.Hour), want: "false false"},
 		"in use":            {first: stampAt(0, -time.Hour), newest: stampAt(9, -2*time.Minute), want: "true true 2 minutes ago"},
-		"before Kafka 3.0":  {first: stampAt(0, -40*time.Minute), want: "true true 40 minutes ago"},
+		"before Kafka 3.0":  {first: stampAt(0, -40*time.Minute), want: "true true in the last hour"},
 		"clock ahead":       {first: stampAt(0, time.Minute), want: "true true with a timestamp 1 minute ahead"},
-		"stray at the end":  {first: stampAt(0, -time.Second), newest: stampAt(9, year), want: "true true 1 second ago"},
+		"stray at the end":  {first: stampAt(0, -time.Second), newest: stampAt(9, year), want: "true true in the last hour"},
 		"stray hides them":  {first: stampAt(0, year), newest: stampAt(0, year), want: "false true"},
 		"offline partition": {notRead: "no leader", want: "false true"},
+
+		"busy, and a slow reading":    {first: stampAt(0, -61*time.Minute), delay: time.Minute, want: "true true in the last hour"},
+		"only the newest is there":    {newest: stampAt(9, -time.Second), want: "true true 1 second ago"},
+		"idle, and a slow reading":    {newest: stampAt(9, -62*time.Minute), delay: time.Minute, want: "false false"},
+		"older than the cut-off":      {first: stampAt(0, -62*time.Minute), delay: time.Minute, want: "false true"},
+		"ahead, and a slow reading":   {first: stampAt(0, time.Hour+time.Second), delay: time.Minute, want: "false true"},
+		"beside an offline partition": {first: stampAt(0, -time.Hour), newest: stampAt(9, -time.Hour), notRead: "no leader", want: "true true in the last hour"},
 	} {
 		w := Writes{Partitions: []PartitionWrites{{FirstRecent: c.first, Newest: c.newest}}, NotRead: Reason{Text: c.notRead}, At: planTime}
+		w.Delay = c.delay
 		got := fmt.Sprint(w.Recent(), w.MaybeRecent())
 		if w.Recent() {
 			got += " " + w.LastWrite()
 		}
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestLastWriteHasNoAgeIfOnePartitionHidesIt(t *testing.T) {
+	quiet := PartitionWrites{FirstRecent: stampAt(0, -50*time.Minute), Newest: stampAt(0, -50*time.Minute)}
+	for want, other := range map[string]PartitionWrites{
+		"50 minutes ago":   {Newest: stampAt(9, -2*time.Hour)},
+		"in the last hour": {FirstRecent: stampAt(0, -time.Hour)},
+	} {
+		if got := (Writes{Partitions: []PartitionWrites{quiet, other}, At: planTime}).LastWrite(); got != want {
+			t.Errorf("%q, want %q", got, want)
 		}
 	}
 }
@@ -148,6 +169,15 @@ func TestQuotaUsesTheSizeOfLocalRecords(t *testing.T) {
 
 	if got := []string{verdict(3500, 1e6), verdict(3500, 1e5), verdict(3600, 0)}; strings.Join(got, ",") != "note,,outage:quota/app?" {
 		t.Errorf("10 kB/s, 1 kB/s, and nothing local: %q", got)
+	}
+}
+
+func TestQuotaIgnoresOldRecordsBeforeAnUnreplicatedOne(t *testing.T) {
+	p := PartitionWrites{End: 3600, Bytes: 1e9, Newest: stampAt(3600, 0)}
+	writers := Writers{Topics: map[string][]string{"app": {"t"}}, Writes: map[string]Writes{"t": {Partitions: []PartitionWrites{p}, At: planTime}}}
+
+	if got := verdicts(QuotaChange{Entity: "app", Will: map[string]float64{ProducerRate: 5000}}.TrafficFindings(writers)); got != "" {
+		t.Errorf("The verdict is %q", got)
 	}
 }
 

@@ -36,7 +36,8 @@ type Partition struct {
 	Kept int64
 	// KeptSoon is Kept for Loss.MaxAgeSoon.
 	KeptSoon int64
-	// Recent is the offset of the first record that is at most CommitDelay old, -1 if that is unknown or there is none.
+	// Recent is the offset of the first record that was at most CommitDelay old when the groups were read, -1 if that
+	// is unknown or there is none.
 	Recent int64
 	// Local is the offset of the first record on the leader's disk, -1 if it is unknown. Records before it are only in
 	// tiered storage.

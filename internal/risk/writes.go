@@ -21,6 +21,8 @@ type Writes struct {
 	NotRead    Reason
 	// At is the time of the reading.
 	At time.Time
+	// Delay is the time from the lookup of PartitionWrites.FirstRecent to At. RecentWindow counts from that lookup.
+	Delay time.Duration
 	// SizesNotRead says why PartitionWrites.Bytes may be missing, with the remedy.
 	SizesNotRead Reason
 }
@@ -52,6 +54,7 @@ func (w Writes) WithSizes(logs Logs) Writes {
 type observed struct {
 	PartitionWrites
 	readAt time.Time
+	delay  time.Duration
 	// recordSize is the partition's element of history.RecordSizes.
 	recordSize float64
 }
@@ -64,13 +67,13 @@ func (w Writes) observe() []observed {
 
 	all := make([]observed, len(logs))
 	for i, size := range history.RecordSizes(logs) {
-		all[i] = observed{PartitionWrites: w.Partitions[i], readAt: w.At, recordSize: size}
+		all[i] = observed{PartitionWrites: w.Partitions[i], readAt: w.At, delay: w.Delay, recordSize: size}
 	}
 	return all
 }
 
 func (p observed) writes() Writes {
-	return Writes{Partitions: []PartitionWrites{p.PartitionWrites}, At: p.readAt}
+	return Writes{Partitions: []PartitionWrites{p.PartitionWrites}, At: p.readAt, Delay: p.delay}
 }
 
 // hidesRecordSize reports whether the partition may be in use, and no local record of the topic shows a size.
@@ -131,19 +134,31 @@ func (w Writes) MaybeRecent() bool {
 
 // LastWrite completes "The topic got a record" for a Recent topic: "2 minutes ago".
 func (w Writes) LastWrite() string {
-	age := w.At.Sub(w.last())
-	if age < -time.Second {
+	hidesLast := func(p PartitionWrites) bool { return !p.FirstRecent.Time.IsZero() && !w.isRecent(p.Newest.Time) }
+
+	switch age := w.At.Sub(w.last()); {
+	case age < -time.Second:
 		return "with a timestamp " + roughly(-age) + " ahead"
+	case w.NotRead.IsSet() || slices.ContainsFunc(w.Partitions, hidesLast):
+		return "in the last hour"
+	default:
+		return roughly(age) + " ago"
 	}
-	return roughly(age) + " ago"
 }
 
-// last returns the highest known timestamp within RecentWindow of now, or the zero time.
+// isRecent reports whether a timestamp is no older than the cut-off that the brokers got, and at most RecentWindow ahead.
+// On a busy topic, the first such record is older than RecentWindow by the time they have answered.
+func (w Writes) isRecent(at time.Time) bool {
+	age := w.At.Sub(at)
+	return !at.IsZero() && age <= RecentWindow+w.Delay && age >= -RecentWindow
+}
+
+// last returns the highest known timestamp that is recent, or the zero time.
 func (w Writes) last() time.Time {
 	var last time.Time
 	for _, p := range w.Partitions {
 		for _, at := range []time.Time{p.FirstRecent.Time, p.Newest.Time} {
-			if w.At.Sub(at).Abs() <= RecentWindow && !at.IsZero() && at.After(last) {
+			if w.isRecent(at) && at.After(last) {
 				last = at
 			}
 		}

@@ -49,6 +49,7 @@ type offsetReader interface {
 	Partitions(ctx context.Context, topic string) kafkaapi.TopicDescription
 	All(ctx context.Context, topic string, only ...int32) kafkaapi.TopicOffsets
 	NewerThan(ctx context.Context, topic string, maxAge int64, only ...int32) kafkaapi.TopicOffsets
+	Since(ctx context.Context, topic string, since time.Time, only ...int32) kafkaapi.TopicOffsets
 	Local(ctx context.Context, topic string, only ...int32) kafkaapi.TopicOffsets
 }
 

@@ -20,16 +20,20 @@ import (
 // facts is for the tests on real brokers to show.
 type fakeCluster struct {
 	now time.Time
+	// delay is the time that a reading of timestamps takes.
+	delay time.Duration
 
 	brokers map[int32]*fakeBroker
 	// static are the configs in the files of all brokers, and defaults those of the cluster default.
 	static, defaults risk.Values
-	topics           map[string]*fakeTopic
-	groups           []*kafkaapi.ConsumerGroup
-	acls             []kafkaapi.ACL
-	credentials      map[kafkaapi.ScramCredential]int32
-	quotas           allQuotas
-	transactions     []kafkaapi.Transaction
+	// onlyOfTopics are inherited configs that brokers describe for each topic, and for themselves under another name.
+	onlyOfTopics risk.Values
+	topics       map[string]*fakeTopic
+	groups       []*kafkaapi.ConsumerGroup
+	acls         []kafkaapi.ACL
+	credentials  map[kafkaapi.ScramCredential]int32
+	quotas       allQuotas
+	transactions []kafkaapi.Transaction
 	// damagedUser has an error in the list of credentials.
 	damagedUser string
 
@@ -247,6 +251,9 @@ func (c *fakeCluster) configsAt(broker int32, entity kafkaapi.Entity, options ka
 	if entity.Type == kafkaapi.EntityTopic {
 		for name, value := range c.topics[entity.Name].configs {
 			layers[name] = []kafkaapi.Synonym{layer(name, value, kafkaapi.SourceDynamicTopic)}
+		}
+		for name, value := range c.onlyOfTopics {
+			layers[name] = append(layers[name], layer(name, value, kafkaapi.SourceStaticBroker))
 		}
 	}
 

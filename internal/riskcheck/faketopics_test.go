@@ -186,6 +186,10 @@ func (o fakeOffsets) NewerThan(_ context.Context, topic string, maxAge int64, on
 	return o.read(readOffsetsByTime, topic, only, func(p fakePartition) int64 { return p.firstWithin(time.Duration(maxAge) * time.Millisecond) })
 }
 
+func (o fakeOffsets) Since(_ context.Context, topic string, since time.Time, only ...int32) kafkaapi.TopicOffsets {
+	return o.read(readOffsetsByTime, topic, only, func(p fakePartition) int64 { return p.firstWithin(time.Since(since)) })
+}
+
 func (o fakeOffsets) Local(_ context.Context, topic string, only ...int32) kafkaapi.TopicOffsets {
 	return o.read(readLocalOffsets, topic, only, func(p fakePartition) int64 { return p.local })
 }
@@ -207,7 +211,7 @@ func (read eachTopic[Fact]) Read(_ context.Context, topics []string, only ...int
 
 func (c *fakeCluster) NewWriteReader(window time.Duration) topicReader[kafkaapi.TopicWrites] {
 	return eachTopic[kafkaapi.TopicWrites](func(topic string, only []int32) kafkaapi.TopicWrites {
-		found := kafkaapi.TopicWrites{At: c.now}
+		found := kafkaapi.TopicWrites{At: c.now.Add(c.delay), Delay: c.delay}
 		found.Err = c.askLeaders(readWrites, topic, only, func(at kafkaapi.PartitionDescription, p fakePartition) {
 			writes := kafkaapi.PartitionWrites{ID: at.Partition, Leader: at.Leader, End: p.end(), Local: p.local}
 			if first := p.firstWithin(window); first >= 0 {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
@@ -20,6 +21,8 @@ type groupIndex struct {
 	// ofTopic has the groups that have an offset for a topic, or members that read it.
 	ofTopic map[string][]*kafkaapi.ConsumerGroup
 	notRead risk.Reason
+	// readAt is the time at which the reading began.
+	readAt time.Time
 }
 
 // Groups returns all groups of the cluster, sorted by name. They are read once in a plan. reason says why some may be
@@ -37,10 +40,11 @@ func (f *Facts) GroupsOf(ctx context.Context, topic string) (groups []*kafkaapi.
 
 func (f *Facts) groups(ctx context.Context) groupIndex {
 	return f.groupIndex.Value(func() groupIndex {
+		readAt := time.Now()
 		groups, err := f.kafka.ConsumerGroups(ctx)
 
 		index := indexGroups(groups)
-		index.notRead = notRead(err)
+		index.notRead, index.readAt = notRead(err), readAt
 		if denied, ok := errors.AsType[*kafkaapi.Error](err); ok && denied.Permission != "" {
 			index.notRead.Text = fmt.Sprintf("the principal lacks %s, so brokers may hide groups. "+
 				`It needs both DESCRIBE on Cluster and DESCRIBE on Group "*".`, denied.Permission)

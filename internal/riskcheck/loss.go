@@ -206,7 +206,9 @@ func (f *Facts) addRecent(ctx context.Context, loss risk.Loss, records *risk.Rec
 		return
 	}
 
-	recent := f.offsets().NewerThan(ctx, loss.Topic, risk.CommitDelay.Milliseconds(), loss.Partitions()...)
+	// A plan reads the groups once, and can reach this topic minutes later.
+	since := f.groups(ctx).readAt.Add(-risk.CommitDelay)
+	recent := f.offsets().Since(ctx, loss.Topic, since, loss.Partitions()...)
 	for i, p := range records.Partitions {
 		if first, known := recent.First[p.ID]; known {
 			records.Partitions[i].Recent = first

@@ -39,7 +39,7 @@ func (f *Facts) readWrites(ctx context.Context, topics []string, only []int32) m
 	found := make(map[string]risk.Writes, len(topics))
 	reader := f.writeReader.Value(func() topicReader[kafkaapi.TopicWrites] { return f.kafka.NewWriteReader(risk.RecentWindow) })
 	for i, read := range reader.Read(ctx, topics, only...) {
-		writes := risk.Writes{At: read.At}
+		writes := risk.Writes{At: read.At, Delay: read.Delay}
 		if !errors.Is(read.Err, kafkaapi.ErrUnknownTopic) {
 			writes.NotRead = notRead(read.Err)
 		}

@@ -15,6 +15,7 @@
 // [ProductionOptions] give a cluster with two log directories on each broker. [Cluster.FailLogDir] and
 // [Cluster.HoldOutOfSync] make replicas of a running broker unhealthy, until [Cluster.Repair].
 // [Cluster.StartProducer] shows whether an acknowledged record is lost meanwhile.
+// [Cluster.BusyTopic] gives a topic that is old, busy and replicated.
 //
 // The package needs Linux or macOS, Java 25 or later, and Maven. The provider must not import it.
 package testbed

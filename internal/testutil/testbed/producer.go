@@ -21,7 +21,9 @@ const produceInterval = 100 * time.Millisecond
 type Producer struct {
 	cluster *Cluster
 	topic   string
-	stop    func()
+	// age is that of its timestamps.
+	age  time.Duration
+	stop func()
 
 	mu sync.Mutex
 	// acknowledged has the values of the records.
@@ -38,16 +40,21 @@ type position struct {
 // the test. It returns when each of them has an acknowledged record.
 func (c *Cluster) StartProducer(t testing.TB, topic string, partitions int32) *Producer {
 	t.Helper()
+	return c.startProducer(t, topic, partitions, produceInterval, 0)
+}
+
+func (c *Cluster) startProducer(t testing.TB, topic string, partitions int32, interval, age time.Duration) *Producer {
+	t.Helper()
 	client, err := c.NewClient(kgo.DefaultProduceTopic(topic),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.DisableIdempotentWrite(), kgo.MetadataMinAge(time.Second))
+		kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0), kgo.MetadataMinAge(time.Second))
 	if err != nil {
 		t.Fatalf("Make a producer: %v", err)
 	}
 
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	p := &Producer{cluster: c, topic: topic, acknowledged: map[position]string{}}
+	p := &Producer{cluster: c, topic: topic, age: age, acknowledged: map[position]string{}}
 	p.stop = sync.OnceFunc(func() {
 		cancel()
 		client.Close()
@@ -62,7 +69,7 @@ func (c *Cluster) StartProducer(t testing.TB, topic string, partitions int32) *P
 			t.Fatalf("Write to partition %d of topic %q: %v", partition, topic, err)
 		}
 		running.Go(func() {
-			ticker := time.NewTicker(produceInterval)
+			ticker := time.NewTicker(interval)
 			defer ticker.Stop()
 			for number := 1; ctx.Err() == nil; number++ {
 				_ = p.write(ctx, client, partition, number) // a partition may be unavailable
@@ -74,7 +81,7 @@ func (c *Cluster) StartProducer(t testing.TB, topic string, partitions int32) *P
 }
 
 func (p *Producer) write(ctx context.Context, client *kgo.Client, partition int32, number int) error {
-	record := &kgo.Record{Partition: partition, Value: []byte(strconv.Itoa(number))}
+	record := &kgo.Record{Partition: partition, Value: []byte(strconv.Itoa(number)), Timestamp: time.Now().Add(-p.age)}
 	if err := client.ProduceSync(ctx, record).FirstErr(); err != nil {
 		return err
 	}
