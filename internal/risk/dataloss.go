@@ -238,9 +238,12 @@ func (l Loss) recordFindings(records Records) []Finding {
 	if l.hasUnknown() && len(findings) > 0 && !findings[0].IsNote() {
 		findings[0] = l.notChecked(findings[0].Risk, Reason{Text: l.whyUnknown})
 	}
-	switch {
+	switch isUnseen := l.mayExceedUnseen(records); {
 	case len(findings) > 0 && !findings[0].IsNote(): // a risk keeps its finding
-	case l.mayExceedUnseen(records):
+		if isUnseen {
+			findings = append(findings, l.notChecked(UnreadDataLoss, onlyLocalSizes))
+		}
+	case isUnseen:
 		findings = append(l.withResets(records, nil), l.notChecked(UnreadDataLoss, onlyLocalSizes))
 	default:
 		findings = l.withResets(records, findings)
@@ -330,9 +333,14 @@ func (l Loss) counted(records Records) []Finding {
 	}
 }
 
+// deletesBySize reports whether the reported sizes show that a size limit deletes records.
+func (l Loss) deletesBySize(records Records) bool {
+	return slices.ContainsFunc(l.causes, func(c cause) bool { return c.reach.by == bySize && records.only(c.firstKept).Count() > 0 })
+}
+
 // lineOfEstimate returns a line if a size limit deletes records, because firstWithinSize can count too few.
 func (l Loss) lineOfEstimate(records Records) string {
-	if !slices.ContainsFunc(l.causes, func(c cause) bool { return c.reach.by == bySize && records.only(c.firstKept).Count() > 0 }) {
+	if !l.deletesBySize(records) {
 		return ""
 	}
 	return "\nThe count for a size limit is an estimate. If the older records are smaller, Kafka can delete more, " +
