@@ -107,8 +107,8 @@ func explainClientCertificate(h *handshakeInfo, err error) error {
 	if h.own == nil {
 		return fault("client certificate required", err, "the broker requires a client certificate (%s)", reason).fix(settingClientCert, "Set {} and its key.")
 	}
-	return fault("client certificate rejected", err, "the broker does not accept the client certificate of %s, issued by %s (%s)", h.own.Subject, h.own.Issuer, reason).
-		fix(settingClientCert, "")
+	return fault("client certificate rejected", err, "the broker does not accept the client certificate of %s, issued by %s (%s)",
+		distinguishedName(h.own.RawSubject), distinguishedName(h.own.RawIssuer), reason).fix(settingClientCert, "")
 }
 
 // alertOf returns the TLS alert from the other side, empty for every other error.

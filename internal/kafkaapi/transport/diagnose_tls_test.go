@@ -19,7 +19,7 @@ func TestNamesOfCertificatesStayOnOneLine(t *testing.T) {
 
 	for _, err := range []error{
 		client.explainCertificate(cert, x509.UnknownAuthorityError{}),
-		explainClientCertificate(&handshakeInfo{requested: true, own: cert, acceptedCAs: []string{name}}, io.EOF),
+		explainClientCertificate(&handshakeInfo{requested: true, own: certificateOf(subjectOf(commonName(name))), acceptedCAs: []string{name}}, io.EOF),
 	} {
 		found, _ := errors.AsType[*Fault](err)
 		for _, text := range []string{err.Error(), (&ConnectError{Found: []string{found.Found}}).Error()} {

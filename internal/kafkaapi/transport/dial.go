@@ -6,8 +6,6 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/asn1"
 	"errors"
 	"fmt"
 	"net"
@@ -105,13 +103,4 @@ func (h *handshakeInfo) watch(shared *tls.Config, address string) *tls.Config {
 		return &tls.Certificate{}, nil // like Go, which sends only a certificate that the server accepts
 	}
 	return config
-}
-
-// distinguishedName decodes a name in DER.
-func distinguishedName(raw []byte) string {
-	var name pkix.RDNSequence
-	if _, err := asn1.Unmarshal(raw, &name); err != nil {
-		return "an unreadable name"
-	}
-	return name.String()
 }
