@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"net"
+	"slices"
 	"strings"
 	"time"
 )
@@ -65,6 +66,10 @@ func (c *Client) explainCertificate(cert *x509.Certificate, err error) error {
 	now := time.Now()
 	const renew = "Renew the certificate of the broker."
 	switch {
+	case errors.As(err, &unknown) && isIssuedWithSHA1(unknown.Cert):
+		// Go reports a signature that it rejects as an unknown CA. Cert is where the chain breaks.
+		return fault("certificate signed with SHA-1", err, "the certificate of %s, issued by %s, is signed with SHA-1, which the provider does not accept", unknown.Cert.Subject, unknown.Cert.Issuer).
+			fix("", "Issue this certificate again with SHA-256, and install it on the broker.")
 	case errors.As(err, &unknown):
 		found := fault("certificate not trusted", err, "certificate signed by unknown authority (%s)", whose)
 		if c.opts.TLS.RootCAs == nil {
@@ -90,6 +95,13 @@ func (c *Client) explainCertificate(cert *x509.Certificate, err error) error {
 		return found.fix(settingCA, "If a private CA issued it, set {} to the certificate of that CA. Otherwise renew the certificate of the broker.")
 	}
 	return found.fix("", renew)
+}
+
+// isIssuedWithSHA1 reports whether a CA has signed a certificate with SHA-1. The signature of a self-signed
+// certificate does not matter, because clients trust such a certificate itself.
+func isIssuedWithSHA1(cert *x509.Certificate) bool {
+	return cert != nil && slices.Contains([]x509.SignatureAlgorithm{x509.SHA1WithRSA, x509.ECDSAWithSHA1, x509.DSAWithSHA1}, cert.SignatureAlgorithm) &&
+		cert.CheckSignature(cert.SignatureAlgorithm, cert.RawTBSCertificate, cert.Signature) != nil
 }
 
 func clock(t time.Time) string { return t.UTC().Format(time.RFC3339) }
