@@ -9,6 +9,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"errors"
 	"net"
 	"strings"
 	"testing"
@@ -93,5 +94,33 @@ func TestSHA1IsBlamedOnlyIfItBreaksTheChain(t *testing.T) {
 				t.Errorf("got  %v. %s\nwant %s. %s", err, fix, c.want, c.fix)
 			}
 		})
+	}
+}
+
+func TestHandshakeFailureNamesCipherSuites(t *testing.T) {
+	own := signedWith(t, x509.ECDSAWithSHA256, "broker", nil)
+	err := errorOfTLSServer(t, &tls.Config{
+		Certificates: []tls.Certificate{*own}, MaxVersion: tls.VersionTLS12, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256},
+	}, own)
+
+	said := err.Error() + ". " + Remedy(err)
+	for _, want := range []string{"TLS alert handshake failure", "probably", "cipher suites", "TLS 1.3, or TLS 1.2 with ECDHE and AES-GCM"} {
+		if !strings.Contains(said, want) {
+			t.Errorf("%q lacks %q", said, want)
+		}
+	}
+	if strings.Contains(said, "bootstrap_servers") || !errors.Is(err, ErrSettings) {
+		t.Errorf("The error blames the address: %s", said)
+	}
+}
+
+// With TLS 1.2, a server can send the same alert if it misses a client certificate.
+func TestHandshakeFailureAfterACertificateRequestNamesNoCipherSuites(t *testing.T) {
+	own := signedWith(t, x509.ECDSAWithSHA256, "broker", nil)
+	err := errorOfTLSServer(t, &tls.Config{Certificates: []tls.Certificate{*own}, MaxVersion: tls.VersionTLS12, ClientAuth: tls.RequireAnyClientCert}, own)
+
+	said := err.Error() + ". " + Remedy(err)
+	if !strings.Contains(said, "requires a client certificate (TLS alert handshake failure") || strings.Contains(said, "cipher") {
+		t.Errorf("got %s", said)
 	}
 }
