@@ -21,6 +21,9 @@ const (
 	magicJCEKS = "\xce\xce\xce\xce"
 )
 
+// copyOneKey is the remedy for a keystore with several keys.
+const copyOneKey = "Copy one to a new file with keytool -importkeystore -srcalias ALIAS -srckeystore FILE -destkeystore NEW_FILE"
+
 func isJKS(content []byte) bool { return bytes.HasPrefix(content, []byte(magicJKS)) }
 
 // isPKCS12 reports whether content is an ASN.1 sequence that begins with version 3 and another sequence
@@ -40,6 +43,8 @@ func (s input) readPKCS12(content []byte) ([]*pem.Block, error) {
 	switch {
 	case errors.Is(err, pkcs12.ErrIncorrectPassword):
 		return nil, s.wrongPassphrase("PKCS #12")
+	case err != nil && s.setting != settingCA && strings.Contains(err.Error(), "exactly one key bag"): // The library has no error value for this.
+		return nil, invalid(s.setting, "the PKCS #12 file has several keys. List them with keytool -list -keystore FILE. %s", copyOneKey)
 	case err != nil:
 		var asTruststore error
 		if certificates, asTruststore = pkcs12.DecodeTrustStore(content, s.passphrase); asTruststore != nil {
@@ -105,8 +110,7 @@ func (s input) keyOfJKS(store keystore.KeyStore) ([]*pem.Block, error) {
 	case len(aliases) == 0:
 		return nil, invalid(s.setting, "the JKS file is a truststore without a key. Set the path of the keystore")
 	case len(aliases) > 1:
-		return nil, invalid(s.setting, "the JKS file has the keys %q. Copy one to a new file with "+
-			"keytool -importkeystore -srcalias ALIAS -srckeystore FILE -destkeystore NEW_FILE", aliases)
+		return nil, invalid(s.setting, "the JKS file has the keys %q. %s", aliases, copyOneKey)
 	}
 
 	entry, err := store.GetPrivateKeyEntry(aliases[0], []byte(s.passphrase))

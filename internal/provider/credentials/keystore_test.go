@@ -134,6 +134,24 @@ func TestJKSTruststoreNeedsNoPassphrase(t *testing.T) {
 	}
 }
 
+// Java's keytool wrote the file, with the aliases "plan" and "apply". After a conversion to PEM, the
+// provider would log in with the first key.
+func TestPKCS12WithSeveralKeysAsksForAnAlias(t *testing.T) {
+	const path = "testdata/two-keys.p12"
+
+	for _, certificate := range []string{path, "testdata/ec-certificate.pem"} {
+		_, err := TLS{ClientCertificate: certificate, ClientKey: path, ClientKeyPassphrase: passphrase}.Config()
+		if err == nil || strings.Contains(err.Error(), "PEM") || !strings.Contains(err.Error(), "keytool -importkeystore -srcalias ALIAS") {
+			t.Errorf("With the certificate of %s: %v", certificate, err)
+		}
+	}
+
+	// A copy of one key would lack the trusted certificates.
+	if _, err := (TLS{CACertificate: path, CAPassphrase: passphrase}).Config(); err == nil || !strings.Contains(err.Error(), "Convert it to PEM") {
+		t.Errorf("As a truststore: %v", err)
+	}
+}
+
 // The libraries would panic on these keys, take all memory, or compute for hours.
 func TestDamagedKeysAndKeystoresAreErrors(t *testing.T) {
 	flipped := pkcs12Keystore(pkcs12.Modern2023, passphrase)
