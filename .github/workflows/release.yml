@@ -19,7 +19,7 @@ jobs:
         with:
           fetch-depth: 0 # GoReleaser looks for the tag before this one
           persist-credentials: false
-      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: "1.27.x" # not the first patch release, which go.mod requires
           check-latest: true
