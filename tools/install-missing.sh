@@ -1,17 +1,21 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: MPL-2.0
 #
-# Installs those of the named programs that this machine lacks:
+# Installs those of the named programs that this machine lacks, or has in too old a version:
 #
 #   tools/install-missing.sh go gcc java mvn ps kerberos
 #
 # It uses apt as root on Debian or Ubuntu. Elsewhere it names what to install, in one line, and
 # fails. Kerberos and jq are optional: the tests that need them are skipped without them.
+#
+# With --check before the programs, it installs nothing, and only fails if one is missing.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 go_version=$(sed -n 's/^go //p' go.mod)
 minimum_java=25
+minimum_maven=3.10
+maven_version=3.10.3 # the version to install
 temporary="" # directory, if apt is used
 
 # Reports whether a program is there and recent enough.
@@ -22,6 +26,7 @@ has() {
     # The C library's headers are a package of their own.
     gcc) gcc -E -include stdlib.h - < /dev/null &> /dev/null ;;
     java) [ "$("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p')" -ge $minimum_java ] 2> /dev/null ;;
+    mvn) printf '%s\n' $minimum_maven "$(mvn --batch-mode --version 2>&1 | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')" | sort -CV ;;
     kerberos) (PATH=$PATH:/usr/sbin && command -v krb5kdc && command -v kadmin.local && command -v kinit) > /dev/null ;;
     *) command -v "$1" > /dev/null ;;
   esac
@@ -32,7 +37,7 @@ describe() {
     go) echo "Go $go_version or later (https://go.dev/dl)" ;;
     gcc) echo "a C compiler (gcc)" ;;
     java) echo "JDK $minimum_java or later (https://adoptium.net)" ;;
-    mvn) echo "Maven" ;;
+    mvn) echo "Maven $minimum_maven or later (https://maven.apache.org/install.html)" ;;
     gpg) echo "GnuPG" ;;
     kerberos) echo "MIT Kerberos" ;;
     *) echo "$1" ;;
@@ -45,7 +50,7 @@ packages() {
     go) ;; # install_go
     gcc) printf '%s\n' gcc libc6-dev ;;
     java) ;; # install_java
-    mvn) echo maven ;;
+    mvn) ;; # install_maven
     ps) echo procps ;;
     ip) echo iproute2 ;;
     gpg) echo gnupg ;;
@@ -73,7 +78,7 @@ check_missing() {
   local program
   for program in "${missing[@]}"; do
     if [ "$program" != kerberos ] && [ "$program" != jq ]; then
-      [ -z "$temporary" ] || grep '^[EW]: ' "$temporary/log" | tail -n 5 >&2
+      [ -z "$temporary" ] || grep -E '^([EW]:|\[ERROR\] Failed) ' "$temporary/log" | tail -n 5 >&2 || true
       echo "$1: $(describe_missing)" >&2
       exit 1
     fi
@@ -113,15 +118,35 @@ install_java() {
   local prefix=/usr/local/lib/openjdk-$minimum_java
   apt_get install -y --no-install-recommends "openjdk-$minimum_java-jdk-headless" && return
 
+  command -v micromamba > /dev/null || echo "E: No micromamba, with which make installs the JDK from conda-forge" >> "$temporary/log"
   micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "openjdk=$minimum_java" \
     < /dev/null >> "$temporary/log" 2>&1 9>&- || return
   ln -sf "$prefix/lib/jvm/bin/"{java,javac,keytool} /usr/local/bin/
 }
 
+# Debian and Ubuntu have older versions of Maven, so their Maven only downloads the one to install.
+install_maven() {
+  apt_get install -y --no-install-recommends maven || return
+  /usr/bin/mvn --batch-mode --strict-checksums org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory="$temporary" \
+    -Dartifact="org.apache.maven:apache-maven:$maven_version:tar.gz:bin" < /dev/null >> "$temporary/log" 2>&1 9>&- || return
+
+  tar -xzf "$temporary/apache-maven-$maven_version-bin.tar.gz" --no-same-owner -C /usr/local/lib || return
+  ln -sf "/usr/local/lib/apache-maven-$maven_version/bin/mvn" /usr/local/bin/
+}
+
+if [ "${1:-}" = --check ]; then
+  find_missing "${@:2}"
+  exit "${#missing[@]}"
+fi
+
 find_missing "$@"
 [ "${#missing[@]}" -gt 0 ] || exit 0
+if [ -n "${JAVA_HOME:-}" ] && [[ " ${missing[*]} " = *" java "* ]]; then
+  echo "JAVA_HOME is $JAVA_HOME. Unset it, or set it to $(describe java)." >&2
+  exit 1
+fi
 if ! command -v apt-get > /dev/null || [ "$(id -u)" -ne 0 ]; then
-  check_missing "Install these first (make does so itself as root on Debian and Ubuntu)"
+  check_missing "Install these first (as root on Debian and Ubuntu, make tries to install them)"
   exit 0
 fi
 
@@ -130,15 +155,18 @@ exec 9> /run/terraform-provider-kafka-install.lock
 flock 9
 find_missing "$@"
 [ "${#missing[@]}" -gt 0 ] || exit 0
-echo "Installing through apt: $(describe_missing)" >&2
+echo "Installing: $(describe_missing)" >&2
 temporary=$(mktemp -d)
 trap 'rm -rf "$temporary"' EXIT
 chmod 755 "$temporary" # apt downloads as a user of its own
 dpkg --configure -a < /dev/null >> "$temporary/log" 2>&1 9>&- || true # if an earlier installation was interrupted
 apt_get update || true
 ! [[ " ${missing[*]} " = *" java "* ]] || install_java || true # before Maven, whose package would add an older Java
+# Maven shows its version only if Java works, so it is checked again.
+! [[ " ${missing[*]} " = *" mvn "* ]] || has mvn || install_maven || true
 mapfile -t wanted < <(for program in "${missing[@]}"; do packages "$program"; done)
 [ "${#wanted[@]}" -eq 0 ] || apt_get install -y --no-install-recommends "${wanted[@]}" || true
 ! [[ " ${missing[*]} " = *" go "* ]] || install_go || true
+hash -r # Bash remembers the paths of the older versions
 find_missing "$@"
-check_missing "Not installed, or an older version comes first on the PATH"
+check_missing "Install these yourself, and put them first on the PATH"

@@ -16,7 +16,7 @@
 //	cancel_test.go           sends signals to the steps for GitHub, and to summary.sh
 //	sigterm_test.go          checks that the provider outlives the SIGTERM of a cancelled job
 //	filemaps_test.go         compares the maps in package comments, such as this one, with their folders
-//	makefile_test.go         checks that PKG, RUN and MATCH reach the commands of make
+//	makefile_test.go         checks that PKG, RUN and MATCH reach the commands of make, and which Java and Maven it accepts
 //	demo_test.go             runs make demo, and compares its recording
 //	troubleshooting_test.go  looks for the messages of that guide in the code
 package docs
