@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.27.x" # not the first patch release, which go.mod requires
+          go-version: "1.27.x" # the newest patch release, which go.mod may not name yet
           check-latest: true
           cache: false # a release is built from sources alone
       # RSA or DSA: the Registry takes no ECC key.

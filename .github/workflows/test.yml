@@ -13,10 +13,6 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
-env:
-  # Not the version of go.mod: some tools need a later patch release, and setup-go lets Go download no other.
-  GO_VERSION: "1.27.x"
-
 # Each time limit is at least 1.5 times what the job needs on two cores with an empty cache.
 jobs:
   lint:
@@ -29,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
@@ -47,7 +43,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - run: make check-docs
 
@@ -61,7 +57,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version: "1.27.x"
           check-latest: true # as in releases: later patch releases fix vulnerabilities of the standard library
           cache-dependency-path: "**/go.sum"
       # Not `make vuln`: here the database is in reach, and not reaching it is a failure.
@@ -78,7 +74,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - run: make release-compare
 
@@ -93,7 +89,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache: false # the packages of all platforms would fill the cache that the other jobs share
       - run: make release-build
 
@@ -116,7 +112,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-java@de7274f081f381c8f8158605e0321c36c376e2e6 # v6.0.1
         with:
@@ -125,7 +121,7 @@ jobs:
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
           terraform_wrapper: false
-      - run: sudo tools/install-missing.sh kerberos
+      - run: sudo tools/install-missing.sh mvn kerberos
       - run: make ${{ matrix.target }}
 
   # That the measurement still works; nothing is judged by time.
@@ -140,7 +136,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-java@de7274f081f381c8f8158605e0321c36c376e2e6 # v6.0.1
         with:
@@ -149,6 +145,7 @@ jobs:
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
           terraform_wrapper: false
+      - run: sudo tools/install-missing.sh mvn
       - run: make bench-quick
 
   # Acceptance tests over CLI versions, against brokers in containers of the official image.
@@ -180,7 +177,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       # Java builds the brokers' policy and runs Kafka's command-line tools.
       - uses: actions/setup-java@de7274f081f381c8f8158605e0321c36c376e2e6 # v6.0.1
@@ -197,4 +194,5 @@ jobs:
         with:
           tofu_version: ${{ matrix.version }}
           tofu_wrapper: false
+      - run: sudo tools/install-missing.sh mvn
       - run: make testacc

@@ -10,8 +10,7 @@ permissions:
   contents: read
 
 env:
-  # Not the version of go.mod: some tools need a later patch release, and setup-go lets Go download no other.
-  GO_VERSION: "1.27.x"
+  GO_VERSION: "1.27.x" # as in releases
 
 jobs:
   # The whole suites, of which each pull request runs a part.
@@ -33,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-java@de7274f081f381c8f8158605e0321c36c376e2e6 # v6.0.1
         with:
@@ -42,6 +41,7 @@ jobs:
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
           terraform_wrapper: false
+      - run: sudo tools/install-missing.sh mvn
       - run: make ${{ matrix.target }}
         env:
           SEED: ${{ github.run_number }}000 # other random tests each week
@@ -58,7 +58,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: ${{ env.GO_VERSION }}
+          go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - run: make fuzz
 
@@ -93,6 +93,6 @@ jobs:
           oldest=$(go env GOVERSION | cut -d. -f2)
           pinned=$(cut -d. -f2 <<< "$GO_VERSION")
           [ "$pinned" -ge "$oldest" ] || {
-            echo "::error::Go $GO_VERSION no longer gets security fixes. Raise it in all files of .github/workflows."
+            echo "::error::Go $GO_VERSION no longer gets security fixes. Raise it in go.mod and in all files of .github/workflows."
             exit 1
           }
