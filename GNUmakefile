@@ -312,10 +312,11 @@ bench-quick: have-jvm $(EMPTY_TFRC) ## The same for a few topics, once: that the
 
 ##@ Brokers
 
+# Without a recent Java and Maven, the demo uses Docker if an engine answers.
 .PHONY: demo
 demo: ## On three real brokers: configs, a move of replicas, drift, a balance and a risk
-	@jvm="java mvn"; { ! command -v java && docker info; } > /dev/null 2>&1 && jvm=""; tools/install-missing.sh go $$jvm
-	@go build -o $(BIN)/demo ./tools/cmd/demo && exec $(BIN)/demo $(DEMO)
+	@jvm="$(jvm)"; if ! tools/install-missing.sh --check $$jvm && docker info &> /dev/null; then export TESTBED=docker; jvm=""; fi; \
+	tools/install-missing.sh go $$jvm && go build -o $(BIN)/demo ./tools/cmd/demo && exec $(BIN)/demo $(DEMO)
 
 .PHONY: demo-recording
 demo-recording: DEMO = -record

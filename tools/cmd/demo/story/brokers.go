@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
-	"os/exec"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -21,10 +19,10 @@ type brokers struct {
 	stop func() error
 }
 
-// startBrokers starts three brokers on the JVM of this machine, or in Docker if Java is not installed.
+// startBrokers starts three brokers on the JVM of this machine, or in Docker with TESTBED=docker.
 func startBrokers(ctx context.Context) (*brokers, error) {
 	start, how := testbed.Start, "on the JVM of this machine"
-	if !hasJava() && testbed.FindDocker(ctx) == nil {
+	if testbed.UsesDocker() {
 		start, how = testbed.StartDocker, "in containers"
 	}
 	cluster, err := start(ctx, testbed.Options{})
@@ -46,11 +44,6 @@ func startBrokers(ctx context.Context) (*brokers, error) {
 		return err
 	}
 	return b, nil
-}
-
-func hasJava() bool {
-	_, err := exec.LookPath("java")
-	return err == nil || os.Getenv("JAVA_HOME") != ""
 }
 
 // stillListens reports whether a process accepts connections at the address.
