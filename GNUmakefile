@@ -371,8 +371,8 @@ have-jvm:
 have-test-tools:
 	@tools/install-missing.sh go gcc ps kerberos jq java mvn
 
-# For the test of examples/ci/policy. Pin a version that conda-forge has, because compiling one is slow.
-conftest_version := 0.66.0
+# For the test of examples/ci/policy. Pin the latest version that conda-forge has, because compiling one is slow.
+conftest_version := 0.68.0
 
 $(BIN)/conftest/bin/conftest: | have-go
 	micromamba create --yes --quiet --prefix "$(CURDIR)/$(BIN)/conftest" --override-channels --channel conda-forge conftest=$(conftest_version) || \

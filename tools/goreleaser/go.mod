@@ -2,6 +2,7 @@ module github.com/kafka-layout/terraform-provider-kafka/tools/goreleaser
 
 go 1.27.0
 
+// Not the latest release: .ci/run needs a version that conda-forge has, because compiling one is slow.
 tool github.com/goreleaser/goreleaser/v2
 
 require (
