@@ -91,8 +91,7 @@ var rebalance = pureFunction{
 // placementError returns an error about the argument with the brokers if there are too few, and
 // about the one with the assignment otherwise.
 func placementError(err error, assignment, brokers int64) *function.FuncError {
-	var few *placement.TooFewBrokersError
-	if errors.As(err, &few) {
+	if _, ok := errors.AsType[*placement.TooFewBrokersError](err); ok {
 		return badArgument(brokers, err)
 	}
 	return badArgument(assignment, err)

@@ -285,7 +285,7 @@ func (c *Client) IgnoresACLRanges(ctx context.Context) bool {
 // describeACLs returns the ACLs of a principal on resources of one name, in the spelling of the broker.
 func (c *Client) describeACLs(ctx context.Context, to transport.Target, principal, resource *string) (map[ACL]bool, error) {
 	r := &sarama.DescribeAclsRequest{
-		AclFilter: sarama.AclFilter{ResourceType: aclAny, ResourcePatternTypeFilter: aclAny, Operation: aclAny, PermissionType: aclAny},
+		ResourceType: aclAny, ResourcePatternTypeFilter: aclAny, Operation: aclAny, PermissionType: aclAny,
 	}
 	r.Principal, r.ResourceName = principal, resource
 	response, err := c.transport.Send(ctx, transport.Request[*sarama.DescribeAclsResponse]{
@@ -319,8 +319,8 @@ func aclOf(r sarama.Resource, a sarama.Acl) ACL {
 func (a ACL) creation() *sarama.AclCreation {
 	f := a.filter()
 	return &sarama.AclCreation{
-		Resource: sarama.Resource{ResourceType: f.ResourceType, ResourceName: a.ResourceName, ResourcePatternType: f.ResourcePatternTypeFilter},
-		Acl:      sarama.Acl{Principal: a.Principal, Host: a.Host, Operation: f.Operation, PermissionType: f.PermissionType},
+		ResourceType: f.ResourceType, ResourceName: a.ResourceName, ResourcePatternType: f.ResourcePatternTypeFilter,
+		Principal: a.Principal, Host: a.Host, Operation: f.Operation, PermissionType: f.PermissionType,
 	}
 }
 

@@ -139,11 +139,11 @@ func TestCreateTopicWithCountsAssignmentAndConfigs(t *testing.T) {
 
 // A request with more than 10,000 topics, partitions and configs is rejected as a whole.
 func TestCreationsStayBelowKafkasLimit(t *testing.T) {
-	large := creation{NewTopic: NewTopic{Partitions: 4000, Configs: map[string]string{"retention.ms": "1"}}}
+	large := creation{Partitions: 4000, Configs: map[string]string{"retention.ms": "1"}}
 	if n := fitCreations([]creation{large, large, large}); n != 2 {
 		t.Errorf("%d topics with 4000 partitions are in one request, want 2", n)
 	}
-	if n := fitCreations([]creation{{NewTopic: NewTopic{Partitions: 20_000}}, large}); n != 1 {
+	if n := fitCreations([]creation{{Partitions: 20_000}, large}); n != 1 {
 		t.Errorf("A topic that is too large is in a request with %d topics", n)
 	}
 	if n := fitCreations(make([]creation, 1000)); n != maxEntities {
@@ -244,7 +244,7 @@ func TestRejectedTopicDoesNotStopOthers(t *testing.T) {
 	client, _ := sharedClient(t)
 	name := testbed.UniqueName(t)
 	one := func(name string, factor int16) creation {
-		return creation{NewTopic: NewTopic{Name: name, Partitions: 1, ReplicationFactor: factor}, created: new(atomic.Bool), inherited: new([]string)}
+		return creation{Name: name, Partitions: 1, ReplicationFactor: factor, created: new(atomic.Bool), inherited: new([]string)}
 	}
 	errs := client.sendCreations(testContext(t), []creation{one(name, 1), one(name+"-rejected", 99), one(name+"-other", 1)})
 	if errs[0] != nil || errs[1] == nil || errs[2] != nil {

@@ -77,7 +77,7 @@ func wellFormed(key, version int16, port int32) []byte {
 	case kmsg.Metadata:
 		answer := kmsg.NewPtrMetadataResponse()
 		topic := kmsg.NewMetadataResponseTopic()
-		topic.Topic = kmsg.StringPtr("orders")
+		topic.Topic = new("orders")
 		partition := kmsg.NewMetadataResponseTopicPartition()
 		partition.Replicas, partition.ISR = []int32{1, 2}, []int32{1}
 		topic.Partitions = append(topic.Partitions, partition)
@@ -88,14 +88,14 @@ func wellFormed(key, version int16, port int32) []byte {
 		r := kmsg.NewDescribeConfigsResponseResource()
 		r.ResourceType, r.ResourceName = kmsg.ConfigResourceTypeTopic, "orders"
 		c := kmsg.NewDescribeConfigsResponseResourceConfig()
-		c.Name, c.Value, c.Source = "retention.ms", kmsg.StringPtr("1"), kmsg.ConfigSourceDynamicTopicConfig
+		c.Name, c.Value, c.Source = "retention.ms", new("1"), kmsg.ConfigSourceDynamicTopicConfig
 		r.Configs = append(r.Configs, c)
 		answer.Resources = append(answer.Resources, r)
 		return bytesOf(answer, version)
 	case kmsg.IncrementalAlterConfigs:
 		answer := kmsg.NewPtrIncrementalAlterConfigsResponse()
 		r := kmsg.NewIncrementalAlterConfigsResponseResource()
-		r.ResourceType, r.ResourceName, r.ErrorCode, r.ErrorMessage = kmsg.ConfigResourceTypeTopic, "orders", 40, kmsg.StringPtr("no")
+		r.ResourceType, r.ResourceName, r.ErrorCode, r.ErrorMessage = kmsg.ConfigResourceTypeTopic, "orders", 40, new("no")
 		answer.Resources = append(answer.Resources, r)
 		return bytesOf(answer, version)
 	default:

@@ -78,10 +78,10 @@ func requests(c *Client) map[kmsg.Key]func(context.Context) error {
 			_, err := c.describeProducers(ctx, 1, "orders", []int32{0})
 			return err
 		},
-		kmsg.CreateTopics:            write(c.creationWriter(), creation{NewTopic: NewTopic{Name: "orders"}, complete: &NewTopic{}}),
+		kmsg.CreateTopics:            write(c.creationWriter(), creation{Name: "orders", complete: &NewTopic{}}),
 		kmsg.DeleteTopics:            write(c.deletionWriter(), deletion{name: "orders"}),
 		kmsg.CreatePartitions:        write(c.partitionsWriter(false), NewPartitions{Topic: "orders", Count: 2}),
-		kmsg.IncrementalAlterConfigs: write(c.alterationWriter(), alteration{Alteration: Alteration{Entity: Topic("orders"), Set: map[string]string{"k": "v"}}}),
+		kmsg.IncrementalAlterConfigs: write(c.alterationWriter(), alteration{Entity: Topic("orders"), Set: map[string]string{"k": "v"}}),
 		kmsg.UnregisterBroker:        write(c.unregisterWriter(), 4),
 		kmsg.CreateACLs:              write(c.aclCreations(), aclWrite{}),
 		kmsg.DeleteACLs:              write(c.aclDeletions(), aclWrite{}),
@@ -90,7 +90,7 @@ func requests(c *Client) map[kmsg.Key]func(context.Context) error {
 		},
 		kmsg.ElectLeaders: func(ctx context.Context) error { _, err := c.ElectPreferredLeaders(ctx, of); return err },
 		kmsg.AlterConfigs: func(ctx context.Context) error {
-			errs, err := c.alterAllConfigs(ctx, []alteration{{Alteration: Alteration{Entity: Topic("orders")}}})
+			errs, err := c.alterAllConfigs(ctx, []alteration{{Entity: Topic("orders")}})
 			return errors.Join(append(errs, err)...)
 		},
 		kmsg.AlterClientQuotas:         write(writer[quotaChange, *sarama.AlterClientQuotasResponse]{client: c, request: c.quotasRequest, errorOf: quotaError}, quotaChange{}),

@@ -185,7 +185,7 @@ func slowReassignment(t *testing.T, network *memoryNetwork, takes time.Duration)
 		}
 		answer := request.ResponseKind().(*kmsg.MetadataResponse)
 		topic := kmsg.NewMetadataResponseTopic()
-		topic.Topic = kmsg.StringPtr("orders")
+		topic.Topic = new("orders")
 		partition := kmsg.NewMetadataResponseTopicPartition()
 		partition.Replicas, partition.ISR = replicas, slices.Clone(replicas[:2])
 		if moving() {

@@ -124,8 +124,8 @@ func TestTopicWithoutCountsFailsAloneIfThereAreNoDefaults(t *testing.T) {
 	fakebroker.Offer(fake, kversion.V2_3_0(), fakebroker.Without(kmsg.DescribeConfigs))
 
 	errs := c.creationWriter().run(t.Context(), []creation{
-		{NewTopic: NewTopic{Name: "without", Partitions: 1}, inherited: new([]string)},
-		{NewTopic: NewTopic{Name: "with", Partitions: 1, ReplicationFactor: 1}, inherited: new([]string)},
+		{Name: "without", Partitions: 1, inherited: new([]string)},
+		{Name: "with", Partitions: 1, ReplicationFactor: 1, inherited: new([]string)},
 	})
 	if !errors.Is(errs[0], ErrNoDefaultCounts) || errs[1] != nil {
 		t.Errorf("The errors are %v", errs)

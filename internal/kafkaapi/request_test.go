@@ -265,7 +265,7 @@ func rejectionOf(request kmsg.Request, code int16) kmsg.Response {
 		return response
 	case *kmsg.MetadataResponse:
 		r := kmsg.NewMetadataResponseTopic()
-		r.Topic, r.ErrorCode = kmsg.StringPtr("orders"), code
+		r.Topic, r.ErrorCode = new("orders"), code
 		response.Topics = append(response.Topics, r)
 		return response
 	default:

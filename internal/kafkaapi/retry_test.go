@@ -321,7 +321,7 @@ func TestAddedPartitionsAreNoFailureWhenTheResponseWasLost(t *testing.T) {
 			topic := placed(ctx, t, client, cluster, [][]int32{{1, 2}})
 			outdated := ownAnswer(func(a *kmsg.MetadataResponse) {
 				described := kmsg.NewMetadataResponseTopic()
-				described.Topic = kmsg.StringPtr(topic)
+				described.Topic = new(topic)
 				described.Partitions = append(described.Partitions, kmsg.NewMetadataResponseTopicPartition())
 				a.Topics = append(a.Topics, described)
 			})
@@ -397,7 +397,7 @@ func TestOneRejectedChangeDoesNotFailItsBatch(t *testing.T) {
 			for _, r := range request.Resources {
 				a := kmsg.NewIncrementalAlterConfigsResponseResource()
 				a.ResourceType, a.ResourceName, a.ErrorCode = r.ResourceType, r.ResourceName, kerr.PolicyViolation.Code
-				a.ErrorMessage = kmsg.StringPtr("Unable to perform excessively large batch operation.")
+				a.ErrorMessage = new("Unable to perform excessively large batch operation.")
 				response.Resources = append(response.Resources, a)
 			}
 			return testbed.Answer(response)

@@ -75,7 +75,7 @@ func TestCredentialIsMissingOnlyIfNoBrokerListsIt(t *testing.T) {
 func TestRejectedCredentialDoesNotAffectOthers(t *testing.T) {
 	client, _ := sharedClient(t)
 	user := testbed.UniqueName(t)
-	writes := []scramWrite{{ScramCredential: ScramCredential{User: user, Mechanism: MechanismScramSHA256}, iterations: 4096}, {ScramCredential: ScramCredential{User: user + "-2", Mechanism: MechanismScramSHA256}, iterations: 100}}
+	writes := []scramWrite{{User: user, Mechanism: MechanismScramSHA256, iterations: 4096}, {User: user + "-2", Mechanism: MechanismScramSHA256, iterations: 100}}
 	for i := range writes {
 		writes[i].salt, writes[i].password = []byte("salt"), []byte("secret")
 	}

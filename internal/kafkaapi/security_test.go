@@ -181,8 +181,7 @@ func sessionsAreRenewed(t *testing.T, d *listeners.Environment) {
 	deadline = time.Now().Add(3 * listeners.SessionLifetime)
 	for time.Now().Before(deadline) {
 		err := alterOne(testContext(t), client, Alteration{Entity: Topic(topic), Set: map[string]string{"max.message.bytes": "2000000"}}, true)
-		var lost *transport.LostError
-		if errors.As(err, &lost) {
+		if _, ok := errors.AsType[*transport.LostError](err); ok {
 			t.Fatalf("taken for lost: %v", err)
 		}
 		if err != nil {

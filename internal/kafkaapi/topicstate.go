@@ -45,7 +45,7 @@ func (c *Client) PrefetchedTopicState(ctx context.Context, topic string) TopicSt
 	// requests instead of 11 to 27.
 	state, err := c.states.Do(ctx, topic)
 	if err != nil {
-		return TopicState{TopicDescription: TopicDescription{Name: topic, Err: err}}
+		return TopicState{Name: topic, Err: err}
 	}
 	return state
 }

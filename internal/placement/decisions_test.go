@@ -205,7 +205,7 @@ func TestAReplicaThatDoesNotFitIsExplainedByTheRoom(t *testing.T) {
 	topic.Sizes[1], topic.Sizes[2] = 30, 30
 	for room, want := range map[int64]Reason{29: ByRoom, 30: ByLargePartitions} {
 		r, current := factsOf(t, "aa", topic, func(o *Options) { o.Room = map[int32]Room{1: {ToLimit: room}} })
-		e := explainer{facts: r, outcome: outcome{next: current}, bytes: r.newGauge(r.open, r.bytesOf(current), 0)}
+		e := explainer{facts: r, next: current, bytes: r.newGauge(r.open, r.bytesOf(current), 0)}
 		if got := e.obstacle(2, 0, []int{1}); got != want {
 			t.Errorf("with room for %d of 30 bytes: %q, want %q", room, got, want)
 		}

@@ -173,7 +173,7 @@ func (l *loop) cannotCancel(t *task, health kafkaapi.Health) string {
 // CancelProblem returns why a job with CancelNow and KeepHealthy would not cancel the reassignment of a
 // partition, or "" if it would.
 func CancelProblem(health kafkaapi.Health, move Move, p kafkaapi.PartitionDescription) string {
-	t := task{Move: move, seen: p, job: &activeJob{Job: Job{CancelNow: true, KeepHealthy: true}}}
+	t := task{Move: move, seen: p, job: &activeJob{CancelNow: true, KeepHealthy: true}}
 	return t.needsNewReplicas(health)
 }
 

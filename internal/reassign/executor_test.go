@@ -9,9 +9,9 @@ import (
 )
 
 func assignmentOf(replicas, inSync []int32, leader int32, move *kafkaapi.Reassignment) kafkaapi.TopicState {
-	state := kafkaapi.TopicState{TopicDescription: kafkaapi.TopicDescription{
+	state := kafkaapi.TopicState{
 		Name: "orders", ID: "id", Partitions: []kafkaapi.PartitionDescription{{Partition: 0, Leader: leader, Replicas: replicas, InSyncReplicas: inSync}},
-	}}
+	}
 	if move != nil {
 		state.Moving = map[int32]kafkaapi.Reassignment{0: *move}
 	}
@@ -60,7 +60,7 @@ func TestEndOfACancelledReassignmentIsRecognised(t *testing.T) {
 		"ended before the cancellation":                {[]int32{1, 2}, []int32{1, 3}, []int32{1, 3}, nil, true, true},
 		"moved by another tool":                        {[]int32{1, 2}, []int32{1, 3}, []int32{4, 5}, nil, false, true},
 	} {
-		tr := &task{Move: Move{Topic: "orders", From: c.from, To: c.to}}
+		tr := &task{Topic: "orders", From: c.from, To: c.to}
 		if got := atRest(tr, assignmentOf(c.now, c.now, 1, c.move), c.ended); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
@@ -88,7 +88,7 @@ func TestReassignmentWithoutFormerReplicasInSyncIsNotCancelled(t *testing.T) {
 		"replaced, cancelled now":  {[]int32{1, 3}, nil, true, false},
 		"a new one is one more":    {[]int32{1, 2, 3}, nil, false, false},
 	} {
-		tr := &task{Move: Move{Topic: "orders", From: []int32{1, 2}, To: []int32{3}}, job: &activeJob{Job: Job{CancelNow: c.now}}, seen: kafkaapi.PartitionDescription{InSyncReplicas: c.inSync}}
+		tr := &task{Topic: "orders", From: []int32{1, 2}, To: []int32{3}, job: &activeJob{CancelNow: c.now}, seen: kafkaapi.PartitionDescription{InSyncReplicas: c.inSync}}
 		if got := losesReplicas(tr, c.alive); (got != "") != c.kept {
 			t.Errorf("%s: %q", name, got)
 		}

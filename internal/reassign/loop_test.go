@@ -71,7 +71,7 @@ func TestUnexpectedReplicasAreAnError(t *testing.T) {
 func TestDeletedTopicEndsOnlyItsOwnJob(t *testing.T) {
 	again := flight()
 	again.ID = "new"
-	gone := kafkaapi.TopicState{TopicDescription: kafkaapi.TopicDescription{Err: fmt.Errorf("no: %w", kafkaapi.ErrUnknownTopic)}}
+	gone := kafkaapi.TopicState{Err: fmt.Errorf("no: %w", kafkaapi.ErrUnknownTopic)}
 	for says, last := range map[string]kafkaapi.TopicState{"was deleted during": gone, "its id was id and is new": again} {
 		synctest.Test(t, func(t *testing.T) {
 			orders := after(map[int]kafkaapi.TopicState{1: rest(1, 2), 2: flight(), 10: last})

@@ -132,10 +132,10 @@ func TestPreviewCountsBytesAndRacks(t *testing.T) {
 	from := []int32{1, 2}
 
 	p := NewPreview([]Transfer{
-		{Move: Move{From: from, To: []int32{3, 2}}, Size: 1, Leader: 2},
-		{Move: Move{From: from, To: []int32{3, 4}}, Size: 10, Leader: 1},
-		{Move: Move{From: from, To: []int32{1, 4}}, Size: -1, Leader: 1},
-		{Move: Move{From: from, To: []int32{2, 1}}, Size: 100, Leader: 1},
+		{From: from, To: []int32{3, 2}, Size: 1, Leader: 2},
+		{From: from, To: []int32{3, 4}, Size: 10, Leader: 1},
+		{From: from, To: []int32{1, 4}, Size: -1, Leader: 1},
+		{From: from, To: []int32{2, 1}, Size: 100, Leader: 1},
 	}, nil, LogDirs{}, racks)
 
 	flows := map[int32]Flow{1: {Out: 20}, 2: {Out: 1}, 3: {In: 11}, 4: {In: 10}}

@@ -36,7 +36,7 @@ func (s story) tell(timeout time.Duration) (int, string) {
 	if s.from == nil {
 		s.from, s.to = []int32{1, 2}, []int32{1, 3}
 	}
-	t := &task{Move: Move{Topic: "orders", From: s.from, To: s.to}, size: 100 * mib}
+	t := &task{Topic: "orders", From: s.from, To: s.to, size: 100 * mib}
 	t.seen = kafkaapi.PartitionDescription{Leader: s.leader, InSyncReplicas: s.from}
 	t.submitted(start)
 	settings := Settings{StallTimeout: timeout, ThrottleBytesPerSecond: s.throttle}
@@ -48,7 +48,7 @@ func (s story) tell(timeout time.Duration) (int, string) {
 			t.seen.InSyncReplicas = s.inSync(beat)
 		}
 		t.watch.poll(t, now)
-		m := measurement{at: now, LogDirs: LogDirs{sizes: map[kafkaapi.Replica]int64{}, disks: map[int32]disk{3: {largest: s.usable, all: s.usable}}, offline: map[int32]string{}}}
+		m := measurement{at: now, sizes: map[kafkaapi.Replica]int64{}, disks: map[int32]disk{3: {largest: s.usable, all: s.usable}}, offline: map[int32]string{}}
 		if s.source != nil && s.leader >= 0 {
 			m.sizes[replicaOn(s.leader)] = s.source(beat)
 			m.sizes[replicaOn(3)] = s.copied(beat)
@@ -182,11 +182,11 @@ func TestStalledReassignmentIsReportedWithItsReason(t *testing.T) {
 // The log shows the progress with these numbers.
 func TestProgressHasRateAndRemainingTime(t *testing.T) {
 	of := func(s stage, size int64, to ...int32) *task {
-		t := &task{Move: Move{Topic: "orders", From: []int32{1, 2}, To: to}, stage: s, size: size}
+		t := &task{Topic: "orders", From: []int32{1, 2}, To: to, stage: s, size: size}
 		t.seen.Leader = 1
 		return t
 	}
-	m := measurement{LogDirs: LogDirs{sizes: map[kafkaapi.Replica]int64{replicaOn(1): 100 * mib, replicaOn(3): 40 * mib, replicaOn(4): 300 * mib}}}
+	m := measurement{sizes: map[kafkaapi.Replica]int64{replicaOn(1): 100 * mib, replicaOn(3): 40 * mib, replicaOn(4): 300 * mib}}
 	var p progress
 	for _, tr := range []*task{of(finished, 100*mib, 1, 3), of(inFlight, 100*mib, 1, 3), of(inFlight, 100*mib, 3, 4), of(waiting, 50*mib, 5, 1), of(inFlight, 7, 2, 1), of(waiting, -1, 1, 3), of(rejected, 10*mib, 1, 3)} {
 		p.add(tr, m)

@@ -257,7 +257,7 @@ func TestCopyAboveTheLimitWaitsForASenderOfItsBatch(t *testing.T) {
 	}
 
 	for _, to := range []int32{3, 1} {
-		tasks := []*task{{Move: Move{From: []int32{1}, To: []int32{2}}, size: 50}, {Move: Move{From: []int32{2}, To: []int32{to}}, size: 60}}
+		tasks := []*task{{From: []int32{1}, To: []int32{2}, size: 50}, {From: []int32{2}, To: []int32{to}, size: 60}}
 		a := admission{loop: &loop{}, gate: newGate(LogDirsOf(responses), nil)}
 		a.queues = newQueues(a.gate, tasks)
 

@@ -21,7 +21,7 @@ func withFreeBytes(id int32, free ...int64) kafkaapi.BrokerLogDirs {
 }
 
 func transferOf(topic string, size int64, from, to int32) Transfer {
-	return Transfer{Move: Move{Topic: topic, From: []int32{from}, To: []int32{to}}, Size: size, Leader: from}
+	return Transfer{Topic: topic, From: []int32{from}, To: []int32{to}, Size: size, Leader: from}
 }
 
 // Broker 3 has 700 bytes free, gets 100 and loses 30.

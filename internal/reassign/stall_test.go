@@ -62,7 +62,7 @@ func TestStallNamesTheDirectory(t *testing.T) {
 		"/bad of broker 3 is offline":                       {[]int32{1, 3}, 3, []kafkaapi.LogDir{{}, failed}},
 		"broker 3 has only 5 B of disk space left in /good": {[]int32{1, 3}, 3, []kafkaapi.LogDir{{UsableBytes: 1 << 40}, holding(10, 5), failed}},
 	} {
-		moved := &task{Move: Move{Topic: "orders", From: []int32{1, 2}, To: c.to}}
+		moved := &task{Topic: "orders", From: []int32{1, 2}, To: c.to}
 		moved.seen = kafkaapi.PartitionDescription{Leader: 1, InSyncReplicas: []int32{1}}
 
 		moved.submitted(time.Now())
@@ -172,7 +172,7 @@ func TestStallNamesAFullDiskThatTheCopyCanBeOn(t *testing.T) {
 }
 
 func TestStallNamesAFailedSourceOnlyWithoutALeader(t *testing.T) {
-	m := measurement{LogDirs: LogDirs{offline: map[int32]string{2: "its disk has failed"}}}
+	m := measurement{offline: map[int32]string{2: "its disk has failed"}}
 	for leader, want := range map[int32]string{-1: ", and its disk has failed", 1: ""} {
 		if got := failedSources(&task{Move: swap()[0], seen: kafkaapi.PartitionDescription{Leader: leader}}, m); got != want {
 			t.Errorf("With the leader %d: %q, want %q", leader, got, want)

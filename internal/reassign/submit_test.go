@@ -37,7 +37,7 @@ func TestLoadCountsCopiesAndRemovedReplicas(t *testing.T) {
 		"removal only":     {[]int32{1, 2, 3}, []int32{1, 2}, 1, nil},
 		"removal and swap": {[]int32{1, 2, 3}, []int32{3, 4}, 1, map[int32]int{1: 1, 2: 1, 4: 1}},
 	} {
-		moved := task{Move: Move{From: c.from, To: c.to}, seen: kafkaapi.PartitionDescription{Leader: c.leader}}
+		moved := task{From: c.from, To: c.to, seen: kafkaapi.PartitionDescription{Leader: c.leader}}
 		if got := moved.load(); !maps.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
@@ -46,7 +46,7 @@ func TestLoadCountsCopiesAndRemovedReplicas(t *testing.T) {
 
 // copies returns a reassignment that copies from the first broker to the others.
 func copies(topic string, size int64, brokers ...int32) *task {
-	return &task{Move: Move{Topic: topic, From: brokers[:1], To: brokers}, size: size, seen: kafkaapi.PartitionDescription{Leader: brokers[0]}}
+	return &task{Topic: topic, From: brokers[:1], To: brokers, size: size, seen: kafkaapi.PartitionDescription{Leader: brokers[0]}}
 }
 
 // The limit counts reassignments in progress of all topics. Under-replicated and small partitions

@@ -227,7 +227,7 @@ func TestReassignmentInProgressIsThrottledAndNotRepeated(t *testing.T) {
 // other jobs do.
 func TestThrottleOfADeletedTopicIsRemoved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		gone := kafkaapi.TopicState{TopicDescription: kafkaapi.TopicDescription{Err: fmt.Errorf("no: %w", kafkaapi.ErrUnknownTopic)}}
+		gone := kafkaapi.TopicState{Err: fmt.Errorf("no: %w", kafkaapi.ErrUnknownTopic)}
 		orders := after(map[int]kafkaapi.TopicState{1: rest(1, 2), 2: flight(), 10: gone})
 		others := after(map[int]kafkaapi.TopicState{1: rest(1, 2), 2: flight(), 100: rest(1, 3)})
 		kafka := &scripted{at: func(topic string, reading int) kafkaapi.TopicState {
@@ -243,8 +243,7 @@ func TestThrottleOfADeletedTopicIsRemoved(t *testing.T) {
 			done <- err
 		}()
 		_, err := e.Run(t.Context(), Job{Topic: "orders", TopicID: "id", Moves: swap()})
-		var lost *GoneError
-		if !errors.As(err, &lost) {
+		if _, ok := errors.AsType[*GoneError](err); !ok {
 			t.Errorf("It ends with %v", err)
 		}
 		if got, want := kafka.throttled(), "1 7, 2 7, 3 7, others 0:3"; got != want {

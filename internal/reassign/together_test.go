@@ -79,7 +79,7 @@ func TestResourcesAreJudgedForEachDirectoryInEveryOrder(t *testing.T) {
 // Broker 2 has 1000 bytes left. One resource cancels a copy of 500 bytes to it, which may happen last.
 func TestCancelledCopyCountsInEveryOrder(t *testing.T) {
 	reading := LogDirsOf([]kafkaapi.BrokerLogDirs{onVolume(2, 1000, nil)})
-	running := []Transfer{{Move: Move{Topic: "cancels", From: []int32{1}, To: []int32{2}, InFlight: true}, Size: 500}}
+	running := []Transfer{{Topic: "cancels", From: []int32{1}, To: []int32{2}, InFlight: true, Size: 500}}
 	copies := disks{}.moving(1, 2, UpToFull, 300).transfers
 	previews := map[string]Preview{
 		"cancels": NewPreview(copies, nil, reading, nil),

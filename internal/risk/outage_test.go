@@ -29,7 +29,7 @@ func verdicts(findings []Finding) string {
 // setting returns the change that sets configs such as "a=1 b=?", where "?" is unknown.
 func setting(was Values, configs string) (change ConfigChange, set Values) {
 	set = Values{}
-	for _, config := range strings.Fields(configs) {
+	for config := range strings.FieldsSeq(configs) {
 		key, value, _ := strings.Cut(config, "=")
 		set[key] = strings.ReplaceAll(value, "?", Unknown)
 	}

@@ -208,7 +208,7 @@ func TestRecordLimitsOfBrokersApplyToThePartitionsThatTheyLead(t *testing.T) {
 }
 
 func TestLimitIsOnlyWithinALowerOneOfItsRule(t *testing.T) {
-	high, low := loweredLimit{limit: limit{value: 2000}}, loweredLimit{limit: limit{value: 1000}}
+	high, low := loweredLimit{value: 2000}, loweredLimit{value: 1000}
 	other := loweredLimit{limit: low.limit, rule: 1}
 	if !high.isWithin(low) || low.isWithin(high) || high.isWithin(other) {
 		t.Errorf("In a lower one: %t, in a higher one: %t, in another: %t", high.isWithin(low), low.isWithin(high), high.isWithin(other))

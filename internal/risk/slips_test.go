@@ -17,8 +17,8 @@ func declaring(declared, present string) Declared {
 		return all
 	}
 	return Declared{
-		Configured: Configured{Object: "orders", Title: `topic "orders"`},
-		OfBroker:   strings.HasPrefix(declared, "log."), Values: parse(declared), Present: parse(present),
+		Object: "orders", Title: `topic "orders"`,
+		OfBroker: strings.HasPrefix(declared, "log."), Values: parse(declared), Present: parse(present),
 	}
 }
 

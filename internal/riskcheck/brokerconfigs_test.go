@@ -87,7 +87,7 @@ func TestLossesOfBrokers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			change := BrokerConfigs{Configs: Configs{Entity: test.entity, Change: test.change, Hidden: test.hidden}}
+			change := BrokerConfigs{Entity: test.entity, Change: test.change, Hidden: test.hidden}
 			for _, broker := range test.brokers {
 				change.Brokers = append(change.Brokers, Broker{EntityConfigs: broker})
 			}

@@ -24,7 +24,7 @@ func partitionOf(replicas, inSync int64) []risk.ReplicaCount {
 
 // copyOf returns a new replica for a partition of "orders" that has so many.
 func copyOf(replicas int64) *Replicas {
-	return &Replicas{ReplicaChange: risk.ReplicaChange{Topic: "orders", Brokers: []int32{1, 2}, Copied: partitionOf(replicas, replicas)}}
+	return &Replicas{Topic: "orders", Brokers: []int32{1, 2}, Copied: partitionOf(replicas, replicas)}
 }
 
 func moveCases() cases {
@@ -58,7 +58,7 @@ func moveCases() cases {
 				given: orders, earlier: raise(), change: change(risk.ReplicaChange{Shrunk: partitionOf(2, 2)}), want: want{note("every replica in sync")},
 			},
 			"as many replicas as the minimum": {
-				given: orders, change: &Replicas{ReplicaChange: risk.ReplicaChange{Topic: "orders"}, Fewer: partitionOf(2, 2), PlannedMinimum: 2},
+				given: orders, change: &Replicas{Topic: "orders", Fewer: partitionOf(2, 2), PlannedMinimum: 2},
 				want: want{note("equals min.insync.replicas")},
 			},
 		},

@@ -2,11 +2,9 @@
 
 package riskcheck
 
-import "github.com/kafka-layout/terraform-provider-kafka/internal/risk"
-
 func replacementCases() map[string]cases {
 	configs := func(topic string) Change {
-		return &TopicPart{Topic: topic, Part: risk.Part{Resource: "kafka_topic_config", Manages: "configs"}}
+		return &TopicPart{Topic: topic, Resource: "kafka_topic_config", Manages: "configs"}
 	}
 	replaced := func(topic string) Change { return &TopicReplacement{Topic: topic} }
 

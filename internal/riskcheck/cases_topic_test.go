@@ -110,7 +110,7 @@ func inheritanceCases() cases {
 			"a broker without a replica is down":               {given: orders.and(down(3)), change: reset()},
 			"Terraform has discarded the other change": {
 				given: orders, change: reset(),
-				earlier: []Change{&BrokerConfigs{Configs: Configs{Entity: kafkaapi.ClusterDefault(), Change: setDefault(oneDay).Change, Request: "discarded"}}},
+				earlier: []Change{&BrokerConfigs{Entity: kafkaapi.ClusterDefault(), Change: setDefault(oneDay).Change, Request: "discarded"}},
 			},
 		},
 		unread: scenarios{
@@ -310,7 +310,7 @@ func newTopicCases() cases {
 func unnamedCases() cases {
 	unnamed := func(ofBroker bool, configs string) UnnamedConfigs {
 		keys := configsOf(kafkaapi.Entity{}, configs).Change.Keys()
-		return UnnamedConfigs{NewTopic: NewTopic{Declared: values(configs)}, OfBroker: ofBroker, Keys: keys}
+		return UnnamedConfigs{Declared: values(configs), OfBroker: ofBroker, Keys: keys}
 	}
 	outage := unchecked("outage:" + UnknownName).quiet()
 

@@ -26,7 +26,7 @@ func droppedHours(_ context.Context, f *Facts, c *BrokerConfigs) []risk.Finding 
 // LostHours returns a note if these keys of an entity may have cut the retention of brokers already. It sends no
 // request. lacksOthers is that of risk.Inheritance.LostHours.
 func LostHours(kafka *kafkaapi.Client, entity kafkaapi.Entity, keys []string, brokers []kafkaapi.EntityConfigs, lacksOthers bool) []risk.Finding {
-	f, reported := NewFacts(kafka, Settings{}), &BrokerConfigs{Configs: Configs{Entity: entity}}
+	f, reported := NewFacts(kafka, Settings{}), &BrokerConfigs{Entity: entity}
 	for _, broker := range brokers {
 		// A broker that rejects its dynamic configs goes on using a log.retention.ms that was reset.
 		// Skip it, because the note would show that value as static, and it may be sensitive.

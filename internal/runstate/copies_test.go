@@ -20,7 +20,7 @@ func TestCopiesOfOnePlanAddUpInEveryOrder(t *testing.T) {
 		{Broker: 2, Dirs: []kafkaapi.LogDir{{TotalBytes: 1000, UsableBytes: 500, Sizes: stored}}},
 	})
 	move := func(partition, from, to int32, size int64) reassign.Transfer {
-		return reassign.Transfer{Move: reassign.Move{Topic: "exchange", Partition: partition, From: []int32{from}, To: []int32{to}}, Size: size}
+		return reassign.Transfer{Topic: "exchange", Partition: partition, From: []int32{from}, To: []int32{to}, Size: size}
 	}
 	onto := func(size int64) []reassign.Transfer { return []reassign.Transfer{move(9, 1, 2, size)} }
 	exchange := []reassign.Transfer{

@@ -107,7 +107,7 @@ func TestErrorCodesAreComplete(t *testing.T) {
 	}
 
 	for request, codes := range documented {
-		for _, code := range strings.Fields(codes + " " + everywhere) {
+		for code := range strings.FieldsSeq(codes + " " + everywhere) {
 			found := 0
 			for _, r := range reactions {
 				for _, reaction := range r.all {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -32,9 +33,7 @@ func (c *commandLine) write(config []declaration, imports map[string]string, req
 	for _, d := range config {
 		typeName, name, _ := strings.Cut(d.address, ".")
 		block := map[string]any{}
-		for attribute, value := range d.config {
-			block[attribute] = value
-		}
+		maps.Copy(block, d.config)
 		if d.needs != "" {
 			block["depends_on"] = []string{d.needs}
 		}

@@ -50,7 +50,7 @@ func terminalLines(d acctest.Diagnostic) (lines int) {
 	const width = 78
 	for paragraph := range strings.Lines("Warning: " + d.Summary + "\n" + d.Detail) {
 		column := width
-		for _, word := range strings.Fields(paragraph) {
+		for word := range strings.FieldsSeq(paragraph) {
 			if column += 1 + len(word); column > width {
 				lines, column = lines+1, len(word)
 			}

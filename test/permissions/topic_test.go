@@ -4,6 +4,7 @@ package permissions_test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -23,9 +24,7 @@ func TestTopicWithoutDescribeOnCluster(t *testing.T) {
 			topic := testbed.UniqueName(t)
 			h.grant(onTopic("ALL", topic))
 			config := values{"name": topic, "config": configs{"flush.ms": "1000"}}
-			for attribute, value := range replicas {
-				config[attribute] = value
-			}
+			maps.Copy(config, replicas)
 			r := h.Resource("kafka_topic")
 			h.ApplyPlan(h.Plan(r, config)).None(t)
 			if state := r.State(); state["assignment"] == nil || state["topic_id"] == nil {

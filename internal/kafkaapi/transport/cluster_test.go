@@ -32,7 +32,7 @@ func TestAClusterHasLiveBrokers(t *testing.T) {
 func TestTheClusterIsDescribedByAvoidedBrokersLast(t *testing.T) {
 	c := New(Options{BootstrapServers: []string{"kafka:9092", "kafka-1:9092"}})
 	c.known.Fetch = func(context.Context) (ClusterInfo, error) {
-		return ClusterInfo{Cluster: Cluster{Brokers: []Broker{{Address: "kafka-1:9092"}, {Address: "kafka-2:9092"}, {Address: "kafka-3:9092"}}}}, nil
+		return ClusterInfo{Brokers: []Broker{{Address: "kafka-1:9092"}, {Address: "kafka-2:9092"}, {Address: "kafka-3:9092"}}}, nil
 	}
 	if _, err := c.Cluster(t.Context(), MaxClusterAge); err != nil {
 		t.Fatal(err)

@@ -145,8 +145,8 @@ func (h *history[T]) add(at time.Time, value T) {
 }
 
 func (h *history[T]) at(when time.Time) (value T) {
-	for i := len(h.times) - 1; i >= 0; i-- {
-		if !h.times[i].After(when) {
+	for i, v := range slices.Backward(h.times) {
+		if !v.After(when) {
 			return h.values[i]
 		}
 	}

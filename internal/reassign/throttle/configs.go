@@ -64,7 +64,7 @@ func parseList(text string) ([]replica, error) {
 		return []replica{every}, nil
 	}
 	var list []replica
-	for _, item := range strings.Split(text, ",") {
+	for item := range strings.SplitSeq(text, ",") {
 		if strings.TrimSpace(item) == "" {
 			continue
 		}

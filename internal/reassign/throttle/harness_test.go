@@ -328,10 +328,8 @@ func (b bench) waitFor(what string, check func() error) {
 func (b bench) ended(moves ...throttle.Move) {
 	b.t.Helper()
 	b.waitFor("the reassignments to end", func() error {
-		for _, m := range moves {
-			if b.moving(m) {
-				return errors.New("they continue")
-			}
+		if slices.ContainsFunc(moves, b.moving) {
+			return errors.New("they continue")
 		}
 		return nil
 	})

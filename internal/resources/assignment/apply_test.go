@@ -35,14 +35,14 @@ type scripted struct {
 
 func (s *scripted) DescribeTopicStates(context.Context, []string) []kafkaapi.TopicState {
 	if s.reads++; s.reads <= s.absent {
-		return []kafkaapi.TopicState{{TopicDescription: kafkaapi.TopicDescription{Name: "orders", Err: kafkaapi.ErrUnknownTopic}}}
+		return []kafkaapi.TopicState{{Name: "orders", Err: kafkaapi.ErrUnknownTopic}}
 	}
 	list, move := s.at(s.reads)
 	partition := kafkaapi.PartitionDescription{Replicas: list, InSyncReplicas: list, Leader: -1}
 	if len(list) > 0 {
 		partition.Leader = list[0]
 	}
-	state := kafkaapi.TopicState{TopicDescription: kafkaapi.TopicDescription{Name: "orders", ID: "id", Partitions: []kafkaapi.PartitionDescription{partition}}}
+	state := kafkaapi.TopicState{Name: "orders", ID: "id", Partitions: []kafkaapi.PartitionDescription{partition}}
 	if move != nil {
 		state.Moving = map[int32]kafkaapi.Reassignment{0: *move}
 	}
@@ -86,8 +86,8 @@ func TestReadAfterReassignmentIsConfirmed(t *testing.T) {
 func applyTo(t *testing.T, kafka *scripted) *applying {
 	t.Helper()
 	a := &applying{
-		operation: operation{Part: &Part{run: &runstate.Run{Executor: reassign.New(kafka, reassign.Settings{})}, kafka: kafka}, Change: Change{Topic: "orders"}},
-		before:    placement.Assignment{{1, 2}}, wanted: placement.Assignment{{2, 1}}, wait: true,
+		Part: &Part{run: &runstate.Run{Executor: reassign.New(kafka, reassign.Settings{})}, kafka: kafka}, Topic: "orders",
+		before: placement.Assignment{{1, 2}}, wanted: placement.Assignment{{2, 1}}, wait: true,
 	}
 	a.Planned.ElectPreferredLeaders = types.BoolValue(true)
 	var err error
@@ -103,7 +103,7 @@ func TestCreateAwaitsNewTopic(t *testing.T) {
 	for absent, missing := range map[int]bool{5: false, 1000: true} {
 		synctest.Test(t, func(t *testing.T) {
 			kafka := &scripted{absent: absent, at: func(int) ([]int32, *kafkaapi.Reassignment) { return []int32{1, 2}, nil }}
-			a := &applying{operation: operation{Part: &Part{run: &runstate.Run{}, kafka: kafka}, Change: Change{Topic: "orders"}}}
+			a := &applying{Part: &Part{run: &runstate.Run{}, kafka: kafka}, Topic: "orders"}
 			a.declared.replicationFactor = 3 // there are no brokers for that, which ends the create once the topic is found
 			start := time.Now()
 			if a.prepare(t.Context()) {
@@ -170,9 +170,11 @@ func TestReplicasThatAreNotInSyncAreAWarning(t *testing.T) {
 func TestFailedApplyKeepsNotes(t *testing.T) {
 	running := kafkaapi.Reassignment{Replicas: []int32{3, 1, 2}, Adding: []int32{3}, Removing: []int32{1}}
 	noted := throttle.Rates{1: {5, 0}}
-	a := applying{now: snapshotWith(placement.Assignment{{3, 1, 2}, {1, 2}}, map[int32]kafkaapi.Reassignment{0: running})}
-	a.Private = Private{Unthrottle: true, Throttle: noted, Former: map[int32][]int32{0: {2, 1}, 1: {2, 3}}}
-	a.State = &Fields{}
+	a := applying{
+		now:     snapshotWith(placement.Assignment{{3, 1, 2}, {1, 2}}, map[int32]kafkaapi.Reassignment{0: running}),
+		Private: Private{Unthrottle: true, Throttle: noted, Former: map[int32][]int32{0: {2, 1}, 1: {2, 3}}},
+		State:   &Fields{},
+	}
 	got := a.result([]int32{1}, errors.New("no")).Private
 	if !got.Unthrottle || !maps.Equal(got.Throttle, noted) || !reflect.DeepEqual(got.Former, map[int32][]int32{0: {2, 1}}) || !got.Reassigning || !slices.Equal(got.Elect, []int32{1}) || got.TopicID != "id" {
 		t.Errorf("Private state is %+v", got)

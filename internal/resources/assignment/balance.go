@@ -82,7 +82,7 @@ func (p *Part) applyBesideBalance(ctx context.Context, change Change) (Result, d
 
 	end, err := p.run.Begin(ctx, runstate.AssignmentKey(change.Topic))
 	if err != nil {
-		failed := applying{operation: operation{Part: p, Change: change}}
+		failed := applying{Part: p, Change: change}
 		failed.diags.AddError(fmt.Sprintf("Cannot change the replicas of topic %q", change.Topic), explain(err))
 		return failed.unchanged(), failed.diags
 	}

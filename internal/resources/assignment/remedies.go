@@ -118,9 +118,8 @@ func unfinished(err error, state string) error {
 // explainStopped returns why an apply stopped, the state of the partitions, and which ones Kafka
 // rejected.
 func explainStopped(stopped *stoppedError, whole error) string {
-	var gone *reassign.GoneError
 	cause := display.Sentence(display.Capitalize(stopped.cause.Error()))
-	if errors.As(stopped.cause, &gone) {
+	if _, ok := errors.AsType[*reassign.GoneError](stopped.cause); ok {
 		return cause + " Its reassignments ended with it. Plan again."
 	}
 

@@ -27,7 +27,7 @@ func problemsOf(wanted placement.Assignment) diag.Diagnostics {
 	s := snapshotWith(slices.Repeat(placement.Assignment{{1, 2}}, len(wanted)), nil)
 	p := operation{
 		Part:     &Part{run: &runstate.Run{}, kafka: reassigningKafka{}},
-		Change:   Change{Topic: "orders"},
+		Topic:    "orders",
 		declared: declaration{assignment: wanted, skipChecks: []string{checkDiskSpace}},
 	}
 	p.findProblems(comparison{snapshot: s, wanted: wanted, held: s.target, minInSync: 2, health: kafkaapi.NewHealth(s.brokers, nil)})

@@ -20,7 +20,7 @@ import (
 
 // snapshotWith is a topic on five brokers with these replicas and reassignments.
 func snapshotWith(replicas placement.Assignment, reassigning map[int32]kafkaapi.Reassignment) snapshot {
-	s := snapshot{TopicState: kafkaapi.TopicState{TopicDescription: kafkaapi.TopicDescription{Name: "orders", ID: "id"}}, replicas: replicas, registered: true}
+	s := snapshot{Name: "orders", ID: "id", replicas: replicas, registered: true}
 	for id := int32(1); id <= 5; id++ {
 		s.brokers = append(s.brokers, kafkaapi.Broker{ID: id, Rack: "r"})
 	}
@@ -132,7 +132,7 @@ func TestNewPartitionsKeepThePlan(t *testing.T) {
 			t.Fatal(err)
 		}
 		grown := spread.Clone()
-		for i, list := range newReplicas(snapshot{TopicState: kafkaapi.TopicState{TopicDescription: kafkaapi.TopicDescription{Name: "orders"}}, replicas: spread, target: spread, brokers: brokers}, wanted, now) {
+		for i, list := range newReplicas(snapshot{Name: "orders", replicas: spread, target: spread, brokers: brokers}, wanted, now) {
 			final := wanted[len(spread)+i]
 			common := min(len(list), len(final))
 			if len(list) != now || !slices.Equal(list[:common], final[:common]) {

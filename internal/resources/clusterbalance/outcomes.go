@@ -35,7 +35,7 @@ func awaitOutcome(job reassign.Job, started reassign.Started) outcome {
 
 // notStarted returns the outcome of a job that the executor never got.
 func notStarted(job reassign.Job, err error) outcome {
-	o := outcome{Outcome: reassign.Outcome{Throttle: job.Throttle}, job: job, err: err}
+	o := outcome{Throttle: job.Throttle, job: job, err: err}
 	for _, move := range job.Moves {
 		if move.InFlight {
 			o.InFlight = append(o.InFlight, move.Partition)

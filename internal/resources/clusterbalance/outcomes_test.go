@@ -16,8 +16,8 @@ func TestAdviceFitsTheStall(t *testing.T) {
 		"the reason.":                 {isStarved: true},
 	} {
 		o := outcome{
-			Outcome: reassign.Outcome{Throttle: throttle.Rates{1: {7, 7}, 3: {7, 7}}},
-			err:     &reassign.StalledError{Reasons: map[int32]string{0: "the reason"}, IsStarved: c.isStarved},
+			Throttle: throttle.Rates{1: {7, 7}, 3: {7, 7}},
+			err:      &reassign.StalledError{Reasons: map[int32]string{0: "the reason"}, IsStarved: c.isStarved},
 		}
 		if got := o.problems(); len(got) != 1 || !strings.HasSuffix(got[0], ending) {
 			t.Errorf("%q, want the ending %q", got, ending)
@@ -28,9 +28,9 @@ func TestAdviceFitsTheStall(t *testing.T) {
 func TestStarvedFirstApplyNamesTheBrokersOfAllTopics(t *testing.T) {
 	starved := func(broker int32, creates bool) outcome {
 		return outcome{
-			Outcome: reassign.Outcome{Throttle: throttle.Rates{broker: {1, 1}}},
-			job:     reassign.Job{Creates: creates},
-			err:     &reassign.StalledError{IsStarved: true},
+			Throttle: throttle.Rates{broker: {1, 1}},
+			job:      reassign.Job{Creates: creates},
+			err:      &reassign.StalledError{IsStarved: true},
 		}
 	}
 

@@ -54,7 +54,7 @@ func TestUpdateNamesTheUnmanagedConfigsThatItsDiffRemoves(t *testing.T) {
 	state := Values{Fields{Config: mapValue(present)}, SensitiveFields{SensitiveKeys: setValue([]string{password})}}
 
 	declare := func(config map[string]*string, unmanaged ...string) Values {
-		return Values{Fields: Fields{Config: mapValue(config), UnmanagedKeys: setValue(unmanaged)}}
+		return Values{Config: mapValue(config), UnmanagedKeys: setValue(unmanaged)}
 	}
 	same, more := map[string]*string{threads: new("8")}, map[string]*string{threads: new("9")}
 	unknownPatterns := declare(more)

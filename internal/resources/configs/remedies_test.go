@@ -50,8 +50,8 @@ func TestErrorsHaveASolutionAndNoSecret(t *testing.T) {
 		"anything else": {errors.New("s3cr3t went wrong"), []string{"(sensitive value) went wrong. Run it again"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			secret := Values{SensitiveFields: SensitiveFields{Sensitive: mapOf(map[string]attr.Value{"x": types.StringValue("s3cr3t")})}}
-			o := operation{Part: &Part{Rules: Defaults{}}, Request: Request{Entity: orders, Config: secret}, doing: updating}
+			secret := Values{Sensitive: mapOf(map[string]attr.Value{"x": types.StringValue("s3cr3t")})}
+			o := operation{Part: &Part{Rules: Defaults{}}, Entity: orders, Config: secret, doing: updating}
 			o.fail(t.Context(), c.err)
 			got := o.diags[0].Detail()
 			if strings.Contains(got, "s3cr3t") {
@@ -68,8 +68,8 @@ func TestErrorsHaveASolutionAndNoSecret(t *testing.T) {
 
 // The error about a write without effect has only values that may be shown.
 func TestErrorAboutAWriteWithoutEffectHidesSecrets(t *testing.T) {
-	v := Values{SensitiveFields: SensitiveFields{Sensitive: mapOf(map[string]attr.Value{"b": types.StringValue("x"), "n": types.StringNull()})}}
-	prior := Values{SensitiveFields: SensitiveFields{SensitiveKeys: setValue([]string{"c"})}}
+	v := Values{Sensitive: mapOf(map[string]attr.Value{"b": types.StringValue("x"), "n": types.StringNull()})}
+	prior := Values{SensitiveKeys: setValue([]string{"c"})}
 	hidden := hiddenKeys(v, prior)
 	if got := fmt.Sprint(hidden); got != "[b c]" {
 		t.Errorf("The hidden keys are %s", got)
@@ -86,10 +86,8 @@ func TestErrorAboutAWriteWithoutEffectHidesSecrets(t *testing.T) {
 // config, it has the path of the plain map.
 func TestDiagnosticIsAtTheDeclaredConfig(t *testing.T) {
 	v := Values{
-		Fields: Fields{Config: mapOf(map[string]attr.Value{"a": types.StringValue("1"), "n": types.StringNull()})},
-		SensitiveFields: SensitiveFields{
-			Sensitive: mapOf(map[string]attr.Value{"b": types.StringValue("2")}), WriteOnly: mapOf(map[string]attr.Value{"c": types.StringValue("3")}),
-		},
+		Config:    mapOf(map[string]attr.Value{"a": types.StringValue("1"), "n": types.StringNull()}),
+		Sensitive: mapOf(map[string]attr.Value{"b": types.StringValue("2")}), WriteOnly: mapOf(map[string]attr.Value{"c": types.StringValue("3")}),
 	}
 	for key, want := range map[string]string{"a": `config["a"]`, "b": `sensitive_config["b"]`, "c": `sensitive_config_wo["c"]`, "n": "config", "other": "config", "": "config"} {
 		if got := v.pathOf(key).String(); got != want {
@@ -101,9 +99,9 @@ func TestDiagnosticIsAtTheDeclaredConfig(t *testing.T) {
 // Only a whole configuration is validated: wholeKnown is false if any value is unknown. namesKnown
 // is true even if values are unknown.
 func TestUnknownValuesAndNamesAreDetected(t *testing.T) {
-	base := func(config types.Map) Values { return Values{Fields: Fields{Config: config}} }
-	unknownPattern := Values{Fields: Fields{UnmanagedKeys: types.SetValueMust(types.StringType, []attr.Value{types.StringUnknown()})}}
-	unknownVersion := Values{SensitiveFields: SensitiveFields{Version: types.Int64Unknown()}}
+	base := func(config types.Map) Values { return Values{Config: config} }
+	unknownPattern := Values{UnmanagedKeys: types.SetValueMust(types.StringType, []attr.Value{types.StringUnknown()})}
+	unknownVersion := Values{Version: types.Int64Unknown()}
 	for name, c := range map[string]struct {
 		v            Values
 		whole, names bool
@@ -144,11 +142,11 @@ func TestValueWithAUnitNamesItsFunction(t *testing.T) {
 		{"retention.ms", "7d", notANumber, "", true},
 	} {
 		declared := mapOf(map[string]attr.Value{c.key: types.StringValue(c.value)})
-		config := Values{Fields: Fields{Config: declared}}
+		config := Values{Config: declared}
 		if c.isSensitive {
-			config = Values{SensitiveFields: SensitiveFields{Sensitive: declared}}
+			config = Values{Sensitive: declared}
 		}
-		o := operation{Part: &Part{Rules: noHints{}}, Request: Request{Entity: orders, Config: config}, doing: updating}
+		o := operation{Part: &Part{Rules: noHints{}}, Entity: orders, Config: config, doing: updating}
 		rejected := &kafkaapi.Error{Code: 40, CodeName: "INVALID_CONFIG", Key: c.key, Message: c.reason}
 
 		got := o.rejection(t.Context(), "Rejected", rejected, false).Detail()
@@ -166,7 +164,7 @@ func (noHints) Hint(context.Context, kafkaapi.Entity, string, string) string { r
 // An apply of on_destroy resets undeclared configs, and terraform destroy ignores a removed block.
 func TestFailedDestroyOffersOnlyAWayThatWritesNothing(t *testing.T) {
 	for _, err := range []error{errors.New("connection lost"), &kafkaapi.Error{Code: 40, CodeName: "INVALID_CONFIG"}} {
-		o := operation{Part: &Part{Rules: noHints{}}, Request: Request{Entity: orders}, doing: destroying}
+		o := operation{Part: &Part{Rules: noHints{}}, Entity: orders, doing: destroying}
 		o.fail(t.Context(), err)
 
 		got := o.diags[0].Detail()

@@ -36,7 +36,7 @@ func (p *Part) checkReplacedTopic(ctx context.Context, entity kafkaapi.Entity, t
 	if entity.Type != kafkaapi.EntityTopic {
 		return nil
 	}
-	return p.Run.CheckRisks(ctx, &riskcheck.TopicPart{Topic: entity.Name, Part: risk.Part{Resource: typeName, Manages: "configs"}})
+	return p.Run.CheckRisks(ctx, &riskcheck.TopicPart{Topic: entity.Name, Resource: typeName, Manages: "configs"})
 }
 
 // NewTopic describes the configs of a topic that does not exist yet to the risk checks.

@@ -74,10 +74,10 @@ func (o *operation) withRepairs(present map[string]string) map[string]string {
 
 func (r Request) slips(present map[string]string) []risk.Finding {
 	declared := risk.Declared{
-		Configured: risk.Configured{Object: riskcheck.Object(r.Entity), Title: plannedObject(r.Entity)},
-		OfBroker:   r.Entity.Type != kafkaapi.EntityTopic,
-		Values:     r.Config.desired().Config,
-		Present:    present,
+		Object: riskcheck.Object(r.Entity), Title: plannedObject(r.Entity),
+		OfBroker: r.Entity.Type != kafkaapi.EntityTopic,
+		Values:   r.Config.desired().Config,
+		Present:  present,
 	}
 	return declared.Slips()
 }

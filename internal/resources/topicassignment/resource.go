@@ -23,7 +23,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/assignment"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/shared"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
@@ -135,7 +134,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	plan.Fields, diags = r.part.Plan(ctx, change)
 	resp.Diagnostics.Append(diags...)
 	if change.State != nil {
-		part := &riskcheck.TopicPart{Topic: change.Topic, Part: risk.Part{Resource: typeName, Manages: "replicas"}}
+		part := &riskcheck.TopicPart{Topic: change.Topic, Resource: typeName, Manages: "replicas"}
 		resp.Diagnostics.Append(r.run.CheckRisks(ctx, part)...)
 	}
 	resp.Diagnostics.Append(resp.Plan.Set(ctx, plan)...)

@@ -456,7 +456,7 @@ func TestNothingMovesUnthrottled(t *testing.T) {
 		for _, asked := range q.Body.(*kmsg.IncrementalAlterConfigsRequest).Resources {
 			refused := kmsg.NewIncrementalAlterConfigsResponseResource()
 			refused.ResourceType, refused.ResourceName, refused.ErrorCode = asked.ResourceType, asked.ResourceName, 44
-			refused.ErrorMessage = kmsg.StringPtr("no throttles here")
+			refused.ErrorMessage = new("no throttles here")
 			answer.Resources = append(answer.Resources, refused)
 		}
 		return testbed.Answer(answer)

@@ -203,7 +203,7 @@ func TestFailedReadKeepsState(t *testing.T) {
 		}
 		return testbed.EditAnswer(func(r kmsg.Response) {
 			resource := &r.(*kmsg.DescribeConfigsResponse).Resources[0]
-			resource.ErrorCode, resource.ErrorMessage, resource.Configs = -1, kmsg.StringPtr("the disk is on fire"), nil
+			resource.ErrorCode, resource.ErrorMessage, resource.Configs = -1, new("the disk is on fire"), nil
 		})
 	})
 	got := b.tf.Plan(b.resource, config).Diagnostics.One(t)

@@ -4,6 +4,7 @@ package topicconfig_test
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -160,9 +161,7 @@ func TestUnmanagedKeysAndThrottlesStay(t *testing.T) {
 	with := func(more configs) configs {
 		all := configs{}
 		for _, m := range []configs{foreign, more} {
-			for key, value := range m {
-				all[key] = value
-			}
+			maps.Copy(all, m)
 		}
 		return all
 	}

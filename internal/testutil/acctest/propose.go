@@ -3,6 +3,7 @@
 package acctest
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"testing"
@@ -18,9 +19,7 @@ func propose(t testing.TB, block *tfprotov6.SchemaBlock, prior, config tftypes.V
 	t.Helper()
 	configured, before := as[map[string]tftypes.Value](t, config), attributes(t, prior)
 	proposed := map[string]tftypes.Value{}
-	for name, value := range configured {
-		proposed[name] = value
-	}
+	maps.Copy(proposed, configured)
 	for _, a := range block.Attributes {
 		switch {
 		case a.WriteOnly:

@@ -101,7 +101,7 @@ func (c *cluster) respond(broker int32, request kmsg.Request) kmsg.Response {
 
 	case *kmsg.MetadataResponse:
 		asked, _ := request.(*kmsg.MetadataRequest)
-		response.ClusterID, response.Brokers, response.Topics = kmsg.StringPtr(clusterID), c.brokers, c.describe(asked.Topics)
+		response.ClusterID, response.Brokers, response.Topics = new(clusterID), c.brokers, c.describe(asked.Topics)
 		return response
 
 	case *kmsg.DescribeLogDirsResponse:

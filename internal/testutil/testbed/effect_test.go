@@ -17,7 +17,7 @@ func TestEffectOf(t *testing.T) {
 	named := kmsg.NewPtrMetadataRequest()
 	named.Version = 12
 	named.AllowAutoTopicCreation = false
-	named.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("t")}}
+	named.Topics = []kmsg.MetadataRequestTopic{{Topic: new("t")}}
 	creating := *named
 	creating.AllowAutoTopicCreation = true
 	old := *named

@@ -18,7 +18,7 @@ func frameOf(request kmsg.Request, version int16) []byte {
 
 func TestDecodeRequest(t *testing.T) {
 	metadata := kmsg.NewPtrMetadataRequest()
-	metadata.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("orders")}}
+	metadata.Topics = []kmsg.MetadataRequestTopic{{Topic: new("orders")}}
 	for _, version := range []int16{1, 8, 9, 12} { // from version 9, the header has tagged fields
 		q, correlation, err := decodeRequest(frameOf(metadata, version))
 		if err != nil {
@@ -33,7 +33,7 @@ func TestDecodeRequest(t *testing.T) {
 
 func TestDecodeRequestRefusesWhatItCannotRead(t *testing.T) {
 	metadata := kmsg.NewPtrMetadataRequest()
-	metadata.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("orders")}}
+	metadata.Topics = []kmsg.MetadataRequestTopic{{Topic: new("orders")}}
 	good := frameOf(metadata, 12)
 	newer := bytes.Clone(good)
 	newer[2], newer[3] = 0x70, 0
@@ -65,8 +65,8 @@ func TestResponsesKeepTheirContent(t *testing.T) {
 		version  int16
 		response kmsg.Response
 	}{
-		"plain header":  {kmsg.NewPtrMetadataRequest(), 8, &kmsg.MetadataResponse{ControllerID: 2, ClusterID: kmsg.StringPtr("c")}},
-		"tagged header": {kmsg.NewPtrMetadataRequest(), 12, &kmsg.MetadataResponse{ControllerID: 2, ClusterID: kmsg.StringPtr("c")}},
+		"plain header":  {kmsg.NewPtrMetadataRequest(), 8, &kmsg.MetadataResponse{ControllerID: 2, ClusterID: new("c")}},
+		"tagged header": {kmsg.NewPtrMetadataRequest(), 12, &kmsg.MetadataResponse{ControllerID: 2, ClusterID: new("c")}},
 		"api versions":  {kmsg.NewPtrApiVersionsRequest(), 3, &kmsg.ApiVersionsResponse{ThrottleMillis: 5}},
 	}
 	for name, tt := range tests {

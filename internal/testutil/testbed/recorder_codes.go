@@ -25,8 +25,7 @@ func setCode(element reflect.Value, depth int, code int16, message string) {
 		}
 		return
 	}
-	for i := range element.NumField() {
-		list := element.Field(i)
+	for _, list := range element.Fields() {
 		if list.Kind() != reflect.Slice || list.Type().Elem().Kind() != reflect.Struct {
 			continue
 		}

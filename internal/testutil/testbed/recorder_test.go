@@ -232,7 +232,7 @@ func TestRecorderForgesAnswers(t *testing.T) {
 	r.Next(alterKey, EditAnswer(func(response kmsg.Response) {
 		v := response.(*kmsg.IncrementalAlterConfigsResponse)
 		v.Resources[0].ErrorCode = kerr.RequestTimedOut.Code
-		v.Resources[0].ErrorMessage = kmsg.StringPtr("edited")
+		v.Resources[0].ErrorMessage = new("edited")
 	}))
 	got, err := admin.AlterTopicConfigs(context.Background(), setRetention("5000000"), topic)
 	if err != nil || !errors.Is(got[0].Err, kerr.RequestTimedOut) || got[0].ErrMessage != "edited" {

@@ -121,7 +121,7 @@ func (c *Cluster) DeleteTopic(t testing.TB, name string) {
 	}
 	c.EachBroker(t, fmt.Sprintf("that topic %q is gone", name), func(ctx context.Context, broker *kgo.Broker) error {
 		request := kmsg.NewPtrMetadataRequest()
-		request.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr(name)}}
+		request.Topics = []kmsg.MetadataRequestTopic{{Topic: new(name)}}
 		metadata, err := metadataOf(ctx, broker, request)
 		if err != nil {
 			return err
@@ -150,7 +150,7 @@ func (c *Cluster) waitTopics(t testing.TB, names []string, partitions int32) {
 	c.EachBroker(t, what, func(ctx context.Context, broker *kgo.Broker) error {
 		request := kmsg.NewPtrMetadataRequest()
 		for _, name := range names {
-			request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: kmsg.StringPtr(name)})
+			request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: new(name)})
 		}
 		metadata, err := metadataOf(ctx, broker, request)
 		if err != nil {

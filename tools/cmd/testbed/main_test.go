@@ -122,7 +122,7 @@ func TestRunPassesTheClusterAndTheExitCode(t *testing.T) {
 	if len(fields) != 3 || len(strings.Split(fields[0], ",")) != 3 || fields[1] != testbed.DefaultVersion || fields[2] != "server.log" {
 		t.Fatalf("the command found %q", out)
 	}
-	for _, server := range strings.Split(fields[0], ",") {
+	for server := range strings.SplitSeq(fields[0], ",") {
 		if err := testbed.Ping(t.Context(), server); err == nil {
 			t.Errorf("%s still answers", server)
 		}

@@ -32,7 +32,7 @@ func killProviders(cmd *exec.Cmd) error {
 	if err != nil {
 		return fmt.Errorf("find the providers with pgrep: %w", err)
 	}
-	for _, line := range strings.Fields(string(children)) {
+	for line := range strings.FieldsSeq(string(children)) {
 		pid, convErr := strconv.Atoi(line)
 		if convErr != nil {
 			return convErr
