@@ -4,6 +4,7 @@ go 1.27.0
 
 replace github.com/hashicorp/hcl/v2 v2.20.1 => github.com/opentofu/hcl/v2 v2.20.2-0.20251021132045-587d123c2828
 
+// Not the latest release: the manual describes 1.12.6, and no test has run with 1.13 yet.
 tool github.com/opentofu/opentofu/cmd/tofu
 
 require (
