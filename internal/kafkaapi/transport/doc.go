@@ -15,7 +15,7 @@
 //	frame.go      requests that sarama cannot express, over its connection
 //	sasl.go       the credentials with which sarama logs in
 //	identity.go   the user and the address that brokers see
-//	subject.go    the subject of a certificate, as Kafka spells it
+//	subject.go    the subject of a certificate in Kafka's spelling
 //	diagnose.go   why a connection failed, and which setting corrects it; diagnose_tls.go,
 //	              diagnose_sasl.go
 //	errors.go     errors

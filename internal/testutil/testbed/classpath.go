@@ -59,7 +59,7 @@ func allExist(paths []string) bool {
 func runMaven(ctx context.Context, project map[string][]byte, args ...string) error {
 	mvn, err := exec.LookPath("mvn")
 	if err != nil {
-		return errors.New("mvn not found: install Apache Maven (for example the package maven)")
+		return errors.New("mvn not found: install Apache Maven 3.10 or later")
 	}
 	dir, err := os.MkdirTemp("", "kafka-testbed-mvn-")
 	if err != nil {
