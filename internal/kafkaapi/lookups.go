@@ -184,7 +184,7 @@ func (c *Leaders) askSpecial(ctx context.Context, topics []TopicDescription, at 
 			})
 			if call.err = err; err == nil {
 				call.response = asSarama(response)
-			} else if at == earliestLocal {
+			} else if at == earliestLocal || at == logMaxTimestamp {
 				c.noteSilence(leader, err)
 			}
 		})

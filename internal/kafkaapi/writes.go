@@ -43,8 +43,10 @@ type WriteReader struct {
 
 // NewWriteReader returns a reader for which records are recent if they are at most window old.
 func (c *Leaders) NewWriteReader(window time.Duration) *WriteReader {
+	// A leader that ignores debuggingReplica may answer all other lookups, so its silence is remembered apart.
+	debugging := c.NewLeaders(c.askAgainAfter)
 	send := func(ctx context.Context, selected []selection) []TopicWrites {
-		return c.readWrites(ctx, selected, window)
+		return c.readWrites(ctx, selected, window, debugging)
 	}
 	return &WriteReader{batches: c.newOffsetsBatcher(send)}
 }
@@ -59,7 +61,7 @@ func (r *WriteReader) Read(ctx context.Context, topics []string, only ...int32) 
 }
 
 // readWrites repeats the requests while a leader has just changed.
-func (c *Leaders) readWrites(ctx context.Context, selected []selection, window time.Duration) []TopicWrites {
+func (c *Leaders) readWrites(ctx context.Context, selected []selection, window time.Duration, debugging *Leaders) []TopicWrites {
 	var found []TopicWrites
 	c.repeat(ctx, func() (again bool) {
 		topics := c.describeSelected(ctx, selected)
@@ -71,7 +73,7 @@ func (c *Leaders) readWrites(ctx context.Context, selected []selection, window t
 		}
 		answers.recent = c.askLeaders(ctx, topics, sameTime(topics, answers.askedAt.Add(-window).UnixMilli()))
 		answers.newest = c.askSpecial(ctx, topics, maxTimestamp, maxTimestampVersion)
-		c.askForUnreplicated(ctx, topics, answers)
+		debugging.askForUnreplicated(ctx, topics, answers)
 
 		found = convert(topics, answers.of)
 		for i, topic := range topics {

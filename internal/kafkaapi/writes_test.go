@@ -148,3 +148,19 @@ func TestOffsetsSinceAFixedTime(t *testing.T) {
 		t.Errorf("The offsets are %v (%v), and the broker got %v", found.First, found.Err, leader.cutOff)
 	}
 }
+
+func TestLeaderThatLetsARepetitionTimeOutGetsNoOther(t *testing.T) {
+	leader := &busyLeader{end: 10, later: []answer{noResponse}}
+	reader := leader.client(t).NewWriteReader(time.Hour)
+	for range 2 {
+		if found := reader.Read(t.Context(), []string{"orders"})[0]; found.Err != nil || len(found.Partitions) != 2 {
+			t.Errorf("%d partitions were read: %v", len(found.Partitions), found.Err)
+		}
+	}
+
+	leader.mu.Lock()
+	defer leader.mu.Unlock()
+	if len(leader.repeated) != 1 {
+		t.Errorf("The plan waits %d times", len(leader.repeated))
+	}
+}
