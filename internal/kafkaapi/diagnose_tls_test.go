@@ -109,8 +109,11 @@ func TestHandshakeFailureNamesCipherSuites(t *testing.T) {
 			t.Errorf("%q lacks %q", said, want)
 		}
 	}
-	if strings.Contains(said, "bootstrap_servers") || !errors.Is(err, ErrSettings) {
+	if strings.Contains(said, "bootstrap_servers") {
 		t.Errorf("The error blames the address: %s", said)
+	}
+	if errors.Is(err, ErrSettings) {
+		t.Error("The alert ends the retries at other addresses, and fails a plan that needs no broker")
 	}
 }
 

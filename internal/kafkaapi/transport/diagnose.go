@@ -44,6 +44,9 @@ type Fault struct {
 	Fix string
 	// Err is the error of the connection to the broker. It is nil if a dialer did not reach the broker.
 	Err error
+
+	// isOfOneListener says that no setting of the provider is wrong, so other brokers may accept the connection.
+	isOfOneListener bool
 }
 
 func (f *Fault) Error() string { return display.OneLine(f.Found) }
@@ -56,7 +59,9 @@ func fault(kind string, err error, format string, args ...any) *Fault {
 }
 
 // isOfServer reports whether a server answered and does not accept a setting of the provider.
-func (f *Fault) isOfServer() bool { return f.Setting != settingServers && f.Err != nil }
+func (f *Fault) isOfServer() bool {
+	return f.Setting != settingServers && f.Err != nil && !f.isOfOneListener
+}
 
 // fix sets the setting and the remedy; see [Fault].
 func (f *Fault) fix(setting, fix string) *Fault {

@@ -41,8 +41,9 @@ func (c *Client) explainTLS(ctx context.Context, address string, h *handshakeInf
 	}
 	if alert := alertOf(err); alert == "TLS alert handshake failure" {
 		// A listener without a usable key sends the same alert.
-		return fault("TLS handshake failed", err, "the listener sent the %s, probably because it has none of the provider's cipher suites", alert).
-			fix("", "Enable TLS 1.3, or TLS 1.2 with ECDHE and AES-GCM, on the listener. If it has one of them, check that its keystore has a usable key.")
+		found := fault("TLS handshake failed", err, "the listener sent the %s, probably because it has none of the provider's cipher suites", alert)
+		found.isOfOneListener = true
+		return found.fix("", "Enable TLS 1.3, or TLS 1.2 with ECDHE and AES-GCM, on the listener. If it has one of them, check that its keystore has a usable key.")
 	}
 	if IsClosed(err) {
 		return fault("TLS handshake failed", err, "the connection was closed during the TLS handshake").fix(settingServers, tlsPort)
