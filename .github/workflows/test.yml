@@ -164,7 +164,7 @@ jobs:
           - { cli: terraform, version: "~1.12.0" }
           - { cli: terraform, version: "~1.14.0" }
           - { cli: terraform, version: "latest" }
-          - { cli: tofu, version: "1.12.6" }
+          - { cli: tofu, version: "1.13.15" }
           - { cli: tofu, version: "latest" }
     env:
       TESTBED: docker
