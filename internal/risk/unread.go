@@ -141,16 +141,25 @@ func (l Loss) NeedsRecent(records Records) bool {
 // namedGroups is how many groups a finding names.
 const namedGroups = 5
 
+// worstFirst returns the lags in the order in which a finding names them.
+func worstFirst(lags []lag) []lag {
+	return slices.SortedFunc(slices.Values(lags), func(a, b lag) int {
+		return cmp.Or(cmp.Compare(b.unread, a.unread), strings.Compare(a.Name, b.Name))
+	})
+}
+
 // linesOfLags returns a line for each group that has not read all the records, the worst first. Each begins with a
 // line break.
 func linesOfLags(lags []lag) string {
-	lags = slices.DeleteFunc(slices.Clone(lags), func(g lag) bool { return g.unread == 0 && len(g.skipped) == 0 })
-	slices.SortFunc(lags, func(a, b lag) int { return cmp.Or(cmp.Compare(b.unread, a.unread), strings.Compare(a.Name, b.Name)) })
+	lags = slices.DeleteFunc(worstFirst(lags), func(g lag) bool { return g.unread == 0 && len(g.skipped) == 0 })
 	named := lags[:min(len(lags), namedGroups)]
 
 	var text strings.Builder
 	for _, g := range named {
 		text.WriteString("\n" + g.line())
+		if g.PicksPartitions {
+			text.WriteString(" It has never had members, so it may be in use, for example with assign().")
+		}
 	}
 	if more := len(lags) - len(named); more > 0 {
 		fmt.Fprintf(&text, "\nNot shown: %s.", display.Count(more, "more group"))
@@ -158,12 +167,24 @@ func linesOfLags(lags []lag) string {
 	return text.String()
 }
 
-// lineOfAbandoned returns the advice about a stopped group, or nothing. It keeps no record, so it is the last remedy.
+// lineOfAbandoned returns the advice about stopped groups, or nothing. It keeps no record, so it is the last remedy.
+// It leaves out groups that have never had members, because Kafka deletes those even while their consumers run.
 func lineOfAbandoned(lags []lag) string {
-	if !slices.ContainsFunc(lags, func(g lag) bool { return g.Members == 0 && g.unread > 0 }) {
+	var names []string
+	for _, g := range worstFirst(lags) {
+		if g.Members == 0 && !g.PicksPartitions && g.unread > 0 && len(names) < namedGroups {
+			names = append(names, g.Name)
+		}
+	}
+	if len(names) == 0 {
 		return ""
 	}
-	return "\nIf a group with 0 members is abandoned, delete it and plan again."
+
+	groups := groupList(names)
+	if len(names) > 1 {
+		groups = "one of the " + groups
+	}
+	return "\nIf " + groups + " is abandoned, delete it and plan again."
 }
 
 func (g lag) line() string {

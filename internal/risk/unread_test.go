@@ -45,6 +45,51 @@ func TestWhichRecordsAreUnread(t *testing.T) {
 	}
 }
 
+// Kafka deletes a group without members even while consumers with assign() commit to it.
+func TestAdviceToDeleteNamesOnlyGroupsThatHaveHadMembers(t *testing.T) {
+	const inUse = "It has never had members, so it may be in use, for example with assign()."
+	stopped := func(name string, next int64) Group { return Group{Name: name, Committed: offsets{0: next}} }
+	job := Group{Name: "job", PicksPartitions: true, Committed: offsets{0: 10}}
+	running := Group{Name: "app", Members: 1, Committed: offsets{0: 10}}
+
+	for name, c := range map[string]struct {
+		groups   []Group
+		advised  string
+		hasInUse bool
+	}{
+		"never had members":  {[]Group{job}, "", true},
+		"has members":        {[]Group{running}, "", false},
+		"has stopped":        {[]Group{stopped("old", 10)}, `group "old"`, false},
+		"one of each":        {[]Group{running, job, stopped("old", 10)}, `group "old"`, true},
+		"stopped at the end": {[]Group{job, stopped("old", 100)}, "", true},
+		"two have stopped":   {[]Group{job, stopped("a", 20), stopped("b", 10)}, `one of the groups "b", "a"`, true},
+		"too many to name": {
+			[]Group{job, stopped("a", 16), stopped("b", 15), stopped("c", 14), stopped("d", 13), stopped("e", 12), stopped("f", 11)},
+			`one of the groups "f", "e", "d", "c", "b"`, true,
+		},
+	} {
+		for when, found := range map[string][]Finding{
+			"now":  LossByDeletion("orders", "Reason.").Findings(Records{Partitions: []Partition{{End: 100, Recent: -1}}, Groups: c.groups}),
+			"soon": lossOf(nil, Values{retentionMs: "7200000"}).Findings(Records{Partitions: []Partition{{End: 100, KeptSoon: 50, Recent: -1}}, Groups: c.groups}),
+		} {
+			if when == "soon" && name == "has members" { // only a stopped group counts in advance
+				continue
+			}
+			t.Run(name+", "+when, func(t *testing.T) {
+				expectLoss(t, found, UnreadDataLoss)
+				detail := found[0].Detail
+				if c.advised == "" && strings.Contains(detail, "delete it") ||
+					c.advised != "" && !strings.HasSuffix(detail, "\nIf "+c.advised+" is abandoned, delete it and plan again.") {
+					t.Errorf("The advice must name only %q: %s", c.advised, detail)
+				}
+				if strings.Contains(detail, inUse) != c.hasInUse {
+					t.Errorf("A group may be in use: %t, but the error is %s", c.hasInUse, detail)
+				}
+			})
+		}
+	}
+}
+
 func TestMarkersAreNoRecords(t *testing.T) {
 	loss := LossByDeletion("orders", "Reason.")
 	records := Records{Partitions: []Partition{{End: 10}}, Groups: []Group{{Committed: offsets{0: 9}}}}

@@ -38,6 +38,17 @@ func deletedRecordCases() cases {
 			"a group has no offset for a partition": {
 				given: twoPartitions.and(groups(consumer("app").stopped().at("orders", 10))), change: deletion, want: want{unread("has not read 10")},
 			},
+			"a group has never had members": {
+				given:  orders.and(groups(consumer("job").stopped().ofType("").at("orders", 5))),
+				change: deletion, want: want{unread("may be in use", "assign()").without("abandoned")},
+			},
+			"groups of each type have no members": {
+				given: orders.and(groups(
+					consumer("app").stopped().at("orders", 5), consumer("job").stopped().ofType("").at("orders", 5),
+					consumer("queue").stopped().ofType("share").at("orders", 5),
+				)),
+				change: deletion, want: want{unread("may be in use", `If one of the groups "app", "queue" is abandoned`)},
+			},
 			"a group picks its partitions": {
 				given:  twoPartitions.and(groups(consumer("app").stopped().ofType("").at("orders", 10))),
 				change: deletion, want: want{harm("data_loss:orders", "has no offset for partitions [1]")},

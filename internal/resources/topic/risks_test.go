@@ -216,6 +216,7 @@ func TestRisksNameGroupsOfEachProtocol(t *testing.T) {
 
 	u.plan("config", oneDay).Diagnostics.Stop(t, "unread_data_loss:"+u.name).Expect(t,
 		fmt.Sprintf("Group %q (0 members) has not read 25 of them.", share),
+		fmt.Sprintf("If group %q is abandoned", share),
 		fmt.Sprintf("Group %q (1 member) has not read 20 of them.", classic),
 		fmt.Sprintf("Group %q (1 member) has not read 10 of them.", modern))
 	if u.Requests.Count(kmsg.ConsumerGroupDescribe.Int16()) == 0 {
@@ -246,7 +247,7 @@ func TestRisksWithOldRequestVersions(t *testing.T) {
 		})
 	})()
 
-	u.plan("config", oneDay).Diagnostics.Stop(t, "unread_data_loss:"+u.name).Expect(t, "up to 30 records", "(0 members) has not read 20")
+	u.plan("config", oneDay).Diagnostics.Stop(t, "unread_data_loss:"+u.name).Expect(t, "up to 30 records", "(0 members) has not read 20", "may be in use")
 	if version := u.Requests.RequestsOf(kmsg.OffsetFetch.Int16())[0].Body.GetVersion(); version != 5 {
 		t.Errorf("OffsetFetch has version %d", version)
 	}
