@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/asn1"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,6 +19,18 @@ import (
 var attributeKeywords = map[string]string{
 	"2.5.4.3": "CN", "2.5.4.6": "C", "2.5.4.7": "L", "2.5.4.8": "ST", "2.5.4.9": "STREET", "2.5.4.10": "O", "2.5.4.11": "OU",
 	"0.9.2342.19200300.100.1.1": "UID", "0.9.2342.19200300.100.1.25": "DC",
+}
+
+// AttributeKeywords returns the only attributes that Kafka names in the name of a certificate, sorted.
+func AttributeKeywords() []string { return slices.Sorted(maps.Values(attributeKeywords)) }
+
+// EmailAttribute returns an email address as Kafka spells it in the name of a certificate. Only one in ASCII has a spelling.
+func EmailAttribute(address string) (text string, ok bool) {
+	der, err := asn1.MarshalWithParams(address, "ia5")
+	if err != nil {
+		return "", false
+	}
+	return attributeText("1.2.840.113549.1.9.1", asn1.RawValue{FullBytes: der}), true
 }
 
 // stringEncodings has the only ASN.1 types that Java 25 shows as text, by their first byte in DER.

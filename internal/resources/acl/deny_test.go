@@ -44,6 +44,7 @@ func TestNewDenyThatMatchesNothingStops(t *testing.T) {
 		"a host name":              {values{"acl_host": "app.example.com"}, ineffective, "does not resolve names"},
 		"a misspelled address":     {values{"acl_host": "::1"}, ineffective, `Write "0:0:0:0:0:0:0:1"`},
 		"a name from keytool":      {values{"acl_principal": "User:CN=a, O=b"}, "exposure:deny/User:CN=a__O=b", "check with the client"},
+		"a name from openssl":      {values{"acl_principal": "User:CN=a,street=b"}, "exposure:deny/User:CN=a_street=b", "STREET"},
 		"Write on the cluster":     {onCluster("Write"), ineffective, "does not check Write"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -30,7 +30,8 @@ func whyNoMatch(a kafkaapi.ACL, ignoresRange bool) string {
 	}
 
 	var warnings diag.Diagnostics
-	if kind, name, ok := strings.Cut(a.Principal, ":"); ok && (principalSpelling(kind, name) != a.Principal || isSpacedCertificate(kind, name)) {
+	kind, name, ok := strings.Cut(a.Principal, ":")
+	if ok && (principalSpelling(kind, name) != a.Principal || isSpacedCertificate(kind, name) || unnamedAttribute(kind, name) != "") {
 		warnings.Append(checkPrincipal(path.Empty(), a.Principal))
 	}
 	if a.Host != "" {
@@ -67,7 +68,14 @@ func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
 			"Kafka names the user of a certificate without spaces around the commas and equals signs, "+
 				"so only a mapping rule or a login can have the spelling %q. "+
 				"The command below prints the name after subject=. Kafka has another spelling for rare attributes, such as an email address, "+
-				"so check with the client that the ACL works.\n\n  openssl x509 -noout -subject -nameopt RFC2253,-esc_msb -in CERTIFICATE", principal))
+				"so check with the client that the ACL works.%s\n\n  openssl x509 -noout -subject -nameopt RFC2253,-esc_msb -in CERTIFICATE",
+			principal, emailAdvice(name)))
+	case unnamedAttribute(kind, name) != "":
+		return diag.NewAttributeWarningDiagnostic(at, "Kafka spells an attribute of this certificate differently", fmt.Sprintf(
+			"Kafka does not write the attribute %q in this way, so only a mapping rule or a login can have the spelling %q.%s "+
+				"Write %s in upper case. For any other attribute, copy OID=#HEX from the output of the command below, in lower case. "+
+				"Then check with the client that the ACL works.\n\n  openssl x509 -noout -subject -nameopt RFC2253,oid,dump_all -in CERTIFICATE",
+			unnamedAttribute(kind, name), principal, emailAdvice(name), strings.Join(kafkaapi.AttributeKeywords(), ", ")))
 	case principalSpelling(kind, name) != principal:
 		return misspelled(at, principal, principalSpelling(kind, name))
 	case strings.Contains(wildcardCertificate.ReplaceAllString(name, ""), "*") && name != "*":
@@ -87,6 +95,12 @@ var (
 	certificateName = regexp.MustCompile(`(?i)^([\w.]+ *=(.*,)? *)?(CN|OU|O|L|ST|C|DC|UID) *=`)
 	// spacedSeparator matches a space beside the comma before an attribute, or beside the equals sign after it.
 	spacedSeparator = regexp.MustCompile(`( ,|, ) *[\w.]+ *=|(^|,)[\w.]+( +=|= )`)
+	// attribute matches a part of a certificate's name. Its groups are the type and the value.
+	attribute = regexp.MustCompile(`(?:^|[,+]) *([\w.-]+) *= *((?:` + escapedOrQuoted.String() + `|[^,+])*)`)
+	// encodedAttribute matches the form in which Kafka writes an attribute that it does not name.
+	encodedAttribute = regexp.MustCompile(`^[\d.]+=#`)
+	// emailType matches the names that tools have for the attribute with an email address.
+	emailType = regexp.MustCompile(`(?i)^(E|EMAIL|EMAILADDRESS|(OID\.)?1\.2\.840\.113549\.1\.9\.1)$`)
 )
 
 // isSpacedCertificate reports whether a user has the name of a certificate as keytool and openssl print it by default.
@@ -94,6 +108,35 @@ var (
 func isSpacedCertificate(kind, name string) bool {
 	name = escapedOrQuoted.ReplaceAllString(trim(name), "_")
 	return strings.EqualFold(trim(kind), "User") && certificateName.MatchString(name) && spacedSeparator.MatchString(name)
+}
+
+// unnamedAttribute returns an attribute of a user's name that Kafka never writes in this way, or "". A name without any
+// attribute that Kafka names passes, because mapping rules and logins often have such names.
+func unnamedAttribute(kind, name string) string {
+	unnamed, hasNamed := "", false
+	for _, found := range attribute.FindAllStringSubmatch(trim(name), -1) {
+		if slices.Contains(kafkaapi.AttributeKeywords(), found[1]) {
+			hasNamed = true
+		} else if !encodedAttribute.MatchString(found[1] + "=" + found[2]) {
+			unnamed = found[1]
+		}
+	}
+
+	if !hasNamed || !strings.EqualFold(trim(kind), "User") {
+		return ""
+	}
+	return unnamed
+}
+
+// emailAdvice returns a sentence with Kafka's spelling for each email address in a certificate's name, each after a blank.
+func emailAdvice(name string) (advice string) {
+	for _, found := range attribute.FindAllStringSubmatch(trim(name), -1) {
+		address := strings.NewReplacer(`\`, "", `"`, "").Replace(trim(found[2]))
+		if text, ok := kafkaapi.EmailAttribute(address); ok && emailType.MatchString(found[1]) && strings.Contains(address, "@") {
+			advice += fmt.Sprintf(" Kafka spells the email address %q as %s.", address, text)
+		}
+	}
+	return advice
 }
 
 // principalSpelling returns a principal as Kafka names a client. Other types than User belong to plug-ins.

@@ -80,6 +80,59 @@ func TestNameOfACertificateHasNoSpacesBetweenItsParts(t *testing.T) {
 	}
 }
 
+func TestNameOfACertificateHasOnlyAttributesOfJava(t *testing.T) {
+	// The spellings are those of Java's X500Principal.getName.
+	const email = "1.2.840.113549.1.9.1=#16056140622e63"
+
+	for name, mentions := range map[string]string{
+		"emailAddress=a@b.c,CN=app,O=Shop":        email,
+		"CN=app,EMAILADDRESS=a@b.c":               email,
+		"E=a@b.c,CN=Jane Doe,CN=Users,DC=corp":    email,
+		"CN=app+emailAddress=a@b.c":               email,
+		"1.2.840.113549.1.9.1=a@b.c,CN=app":       email,
+		"EMAILADDRESS=a@b.c, CN=app":              email,
+		`emailAddress=a\+k@b.c,CN=app`:            "1.2.840.113549.1.9.1=#1607612b6b40622e63.",
+		`EMAILADDRESS="a+k@b.c",CN=app`:           "1.2.840.113549.1.9.1=#1607612b6b40622e63.",
+		"CN=app,O=Shop,street=Main 1":             `"street"`,
+		"serialNumber=7,STREET=Main 1":            `"serialNumber"`,
+		"CN=app,ou=web":                           `"ou"`,
+		"CN=app,2.5.4.5=7":                        `"2.5.4.5"`,
+		`CN=app,2.5.4.5=\#7`:                      `"2.5.4.5"`,
+		"CN=app,OID.2.5.4.5=#130137":              `"OID.2.5.4.5"`,
+		"CN=app,title=#1":                         `"title"`,
+		`CN=back\\,title=Boss`:                    `"title"`,
+		email + ",CN=app,jurisdictionC=DE,O=Shop": `"jurisdictionC"`,
+	} {
+		outcome{"warning", mentions}.verify(t, name, checkPrincipal(path.Empty(), "User:"+name))
+		if whyNoMatch(kafkaapi.ACL{Principal: "User:" + name, Permission: "Deny"}, false) == "" {
+			t.Errorf("A Deny for %s passes", name)
+		}
+	}
+
+	for _, name := range []string{"emailAddress=a+k@b.c,CN=app", "emailAddress=ä@b.c,CN=app", "mail=a@b.c,CN=app"} {
+		if said := checkPrincipal(path.Empty(), "User:"+name); said == nil || strings.Contains(said.Detail(), "1.2.840") {
+			t.Errorf("%s needs a warning without a guess of the address: %v", name, said)
+		}
+	}
+
+	for _, principal := range []string{
+		"User:" + email + ",CN=app,O=Shop", "User:CN=app+2.5.4.5=#130137", "User:UID=7,CN=app,STREET=Main 1,L=Ulm,ST=BW,C=DE",
+		// Active Directory
+		`User:CN=Doe\, Jane,OU=Service Accounts,DC=corp,DC=example,DC=com`, "User:CN=svc-kafka,CN=Users,DC=corp", `User:CORP\svc-kafka`,
+		// Values that look like attributes
+		`User:CN=a\,title\=b,O=Shop`, `User:CN=a\+title=b`, `User:CN="a,title=b",O=Shop`, "User:CN=role=admin,O=Shop",
+		// Mapping rules
+		"User:cn=app,ou=web,dc=corp", "User:emailaddress=a@b.c,cn=app", "User:emailAddress=a@b.c", "User:app@web",
+		// Logins and plug-ins
+		"User:team=a,role=b", "User:dGVzdA==", "User:a,b", "User:uid=jane,ou=people", "User:ABC=1,role=b", "Group:CN=admins,role=b",
+	} {
+		outcome{}.verify(t, principal, checkPrincipal(path.Empty(), principal))
+		if why := whyNoMatch(kafkaapi.ACL{Principal: principal, Permission: "Deny"}, false); why != "" {
+			t.Errorf("A Deny for %s stops: %s", principal, why)
+		}
+	}
+}
+
 func TestHostIsAnAddressOrARange(t *testing.T) {
 	for host, want := range map[string]outcome{
 		"*":                    {},
