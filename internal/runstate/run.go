@@ -84,7 +84,7 @@ func (r *Run) WarnUnencrypted() diag.Diagnostics {
 		return nil
 	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic("Passwords are sent without encryption",
-		"The connection to Kafka does not use TLS, so the passwords that this apply writes can be read on the network. "+
+		"The connection to Kafka does not use TLS, so the passwords and sensitive configs that the provider sends can be read on the network. "+
 			"Connect to a listener with TLS, and set tls in the provider block.")}
 }
 

@@ -65,6 +65,7 @@ func (p *Part) PlanUpdate(ctx context.Context, r Request) (Values, diag.Diagnost
 	o.reported = reported
 	o.reportOverwrites(overwrites)
 	o.warnWrittenSecrets(change)
+	o.diags.Append(p.warnUnencrypted(r, change.Set)...)
 	if r.Config.namesKnown() {
 		o.warnUnmanaged(planned)
 	}
@@ -226,6 +227,7 @@ func (o *operation) checkCreate(ctx context.Context) {
 		undeclared = nil // the apply finds them
 	}
 	o.diags.Append(o.Run.ReportInPlan(o.overwritesOfCreate(change, undeclared)...)...)
+	o.diags.Append(o.warnUnencrypted(o.Request, change.Set)...)
 
 	switch {
 	case o.Run.Kafka == nil:

@@ -92,6 +92,7 @@ func (v Values) unknownKeys(entity kafkaapi.Entity) []string {
 func (p *Part) planUnknownEntity(ctx context.Context, r Request) diag.Diagnostics {
 	p.recordBrokerEdit(ctx, r, r.Config.desired().Keys())
 	diags := slices.Concat(noteSuccessor(ctx, r), p.warnUnlistedResets(r.Config), p.CheckSlips(r, nil, nil))
+	diags.Append(p.warnUnencrypted(r, r.Config.desired().Values())...)
 	isBroker := r.Entity == kafkaapi.Entity{} // an unknown one has no type
 	if !hasRisks(r.Entity) && !isBroker {
 		return diags

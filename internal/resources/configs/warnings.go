@@ -24,6 +24,19 @@ func (o *operation) warnWrittenSecrets(change configset.Change) {
 	o.warnOverwritten(change, neverDeclared)
 }
 
+// warnUnencrypted warns if a plan without TLS writes a config of a sensitive map. set has the configs that it writes.
+func (p *Part) warnUnencrypted(r Request, set map[string]string) diag.Diagnostics {
+	isSet := func(key string) bool { _, ok := set[key]; return ok }
+	hidesWriteOnly := r.Config.WriteOnly.IsUnknown() || r.Config.ignoresWriteOnly()
+	maySet := r.Config.Sensitive.IsUnknown() || hidesWriteOnly && !r.Config.Version.Equal(r.State.Version)
+
+	// Terraform drops the warnings of a replacement's second plan, and a run has only one of this kind.
+	if r.Replaces || !maySet && !slices.ContainsFunc(r.Config.sensitiveNames(), isSet) {
+		return nil
+	}
+	return p.Run.WarnUnencrypted()
+}
+
 // entryLine returns the line for a config in a list.
 func entryLine(entry configset.Entry) string {
 	if entry.Hidden {
