@@ -69,7 +69,8 @@ func TestUnsafeMoveIsNotSubmitted(t *testing.T) {
 			}
 			for _, text := range c.says {
 				obstacle, _ := errors.AsType[*ObstacleError](o.Rejected)
-				if got := o.Rejected.Error() + string(obstacle.Check); !strings.Contains(got, text) || !strings.Contains(got, "partitions [0]") {
+				if got := o.Rejected.Error() + string(obstacle.Check); !strings.Contains(got, text) || !strings.Contains(got, "partitions [0]") ||
+					!strings.Contains(got, "Nothing was submitted for these partitions.") {
 					t.Errorf("%s: %q does not say %q", name, got, text)
 				}
 			}

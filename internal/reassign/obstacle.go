@@ -19,4 +19,6 @@ type ObstacleError struct {
 	problem, remedy string
 }
 
-func (e *ObstacleError) Error() string { return e.problem + ". Nothing was submitted. " + e.remedy }
+func (e *ObstacleError) Error() string {
+	return e.problem + ". Nothing was submitted for these partitions. " + e.remedy
+}

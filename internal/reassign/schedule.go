@@ -62,7 +62,7 @@ func (s slots) stalledAhead(needed map[int32]int) error {
 	for _, id := range slices.Sorted(maps.Keys(needed)) {
 		if t := s.stalled[id]; t != nil && s.stalledLoad[id]+needed[id] > s.limit {
 			return fmt.Errorf("broker %d has reached max_moves_per_broker with reassignments that have stalled and go on in Kafka, "+
-				"such as that of partition %d of topic %q. Nothing was submitted", id, t.Partition, t.Topic)
+				"such as that of partition %d of topic %q. Nothing was submitted for the waiting partitions", id, t.Partition, t.Topic)
 		}
 	}
 	return nil

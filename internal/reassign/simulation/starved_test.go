@@ -122,7 +122,8 @@ func TestStarvedCopyKeepsItsSlot(t *testing.T) {
 		wanted := [][]int32{{0, 1, 3}}
 
 		err := c.applyThrottled(t, 1_000_000, 1, &resource{topic: "first", wanted: wanted}, &resource{topic: "second", wanted: wanted})
-		if c.counts["submissions"] != 1 || !strings.Contains(fmt.Sprint(err), "has reached max_moves_per_broker") {
+		if c.counts["submissions"] != 1 || !strings.Contains(fmt.Sprint(err), "has reached max_moves_per_broker") ||
+			!strings.Contains(fmt.Sprint(err), "Nothing was submitted for the waiting partitions") {
 			t.Errorf("%d submissions: %v", c.counts["submissions"], err)
 		}
 	})

@@ -130,7 +130,7 @@ func TestBrokerThatStopsReportingGetsNoCopy(t *testing.T) {
 		}
 	})
 
-	mentions(t, b.tf.ApplyPlan(p).Errors().One(t), "broker 3 has stopped reporting its free disk space", "Nothing was submitted")
+	mentions(t, b.tf.ApplyPlan(p).Errors().One(t), "broker 3 has stopped reporting its free disk space", "Nothing was submitted for these partitions")
 	b.sends(map[int32][]int32{})
 }
 
