@@ -114,8 +114,8 @@ func (b bound) text(g goal, creates, isRefreshed bool) string {
 		limit = fmt.Sprintf(limit, "the goal has changed")
 	case isRefreshed:
 		limit = "It copies " + most + "."
-	default:
-		limit = "This plan has no refresh, so the last one sets the limit: the apply copies " + most + "."
+	default: // -refresh=false, or the plan that OpenTofu repeats in an apply
+		limit = "This step has no refresh of its own, so the last one sets the limit: the apply copies " + most + "."
 	}
 	return again + limit + " It starts no copy if a broker joins or comes back after this plan."
 }

@@ -53,6 +53,7 @@ func TestPlanSaysWhatLimitsTheApply(t *testing.T) {
 		"It copies at most 1.0 GiB.":                                               some.text(limited, false, true),
 		"It copies no data.":                                                       bound{&reviewed{}, true}.text(defaults(), false, true),
 		"the last one sets the limit: the apply copies at most 5.0 GiB":            some.text(defaults(), false, false),
+		"This step has no refresh of its own":                                      some.text(defaults(), false, false),
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)
