@@ -3,8 +3,10 @@
 package kafkaapi
 
 import (
+	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -146,6 +148,37 @@ func TestOffsetsSinceAFixedTime(t *testing.T) {
 	defer leader.mu.Unlock()
 	if found.Err != nil || found.First[1] != 5 || !leader.cutOff.Equal(since) {
 		t.Errorf("The offsets are %v (%v), and the broker got %v", found.First, found.Err, leader.cutOff)
+	}
+}
+
+func TestPrefetchedOffsetsKeepTheFixedTime(t *testing.T) {
+	names, since := make([]string, 3*offsetsThreshold), time.UnixMilli(1_700_000_000_123)
+	for i := range names {
+		names[i] = fmt.Sprint("topic-", i)
+	}
+
+	// The offset of each answer is the timestamp that was asked for.
+	var requests atomic.Int64
+	fake := newFake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, names...))
+	fake.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		requests.Add(1)
+		response := &kmsg.ListOffsetsResponse{Version: r.GetVersion()}
+		for _, topic := range r.(*kmsg.ListOffsetsRequest).Topics {
+			found := []kmsg.ListOffsetsResponseTopicPartition{{Offset: topic.Partitions[0].Timestamp}}
+			response.Topics = append(response.Topics, kmsg.ListOffsetsResponseTopic{Topic: topic.Topic, Partitions: found})
+		}
+		return response, nil, true
+	})
+
+	reader := newTestClient(t, Options{BootstrapServers: fake.ListenAddrs()}).NewLeaders(time.Hour).NewOffsetReader()
+	for _, name := range names {
+		if found := reader.Since(t.Context(), name, since); found.Err != nil || found.First[0] != since.UnixMilli() {
+			t.Errorf("%s was read since %v: %v", name, found.First, found.Err)
+		}
+	}
+	if sent := requests.Load(); sent >= int64(len(names)) {
+		t.Errorf("Nothing was prefetched: %d requests", sent)
 	}
 }
 

@@ -12,6 +12,9 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
+// isSame is false for the library's wrapper, whose text would appear in messages.
+func isSame(got, want error) bool { return errors.Is(got, want) && got.Error() == want.Error() }
+
 func TestUntilCallsAgainUntilDone(t *testing.T) {
 	calls := 0
 	err := poll.Until(t.Context(), time.Microsecond, time.Millisecond, func() (bool, error) { calls++; return calls == 5, nil })
@@ -22,7 +25,7 @@ func TestUntilCallsAgainUntilDone(t *testing.T) {
 
 func TestUntilEndsWithAnError(t *testing.T) {
 	broken := errors.New("broken")
-	if err := poll.Until(t.Context(), time.Microsecond, time.Millisecond, func() (bool, error) { return false, broken }); !errors.Is(err, broken) {
+	if err := poll.Until(t.Context(), time.Microsecond, time.Millisecond, func() (bool, error) { return false, broken }); !isSame(err, broken) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -31,7 +34,7 @@ func TestUntilEndsWithTheContext(t *testing.T) {
 	cause := errors.New("enough")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	err := poll.Until(ctx, time.Microsecond, time.Millisecond, func() (bool, error) { cancel(cause); return false, nil })
-	if !errors.Is(err, cause) {
+	if !isSame(err, cause) {
 		t.Errorf("got %v", err)
 	}
 }
