@@ -67,7 +67,7 @@ func (c *Command) SawValidation() { c.validated.Store(true) }
 // configure the provider once for several plans and applies, and do not validate the provider block before.
 func (c *Command) SawConfigure(ctx context.Context, former *Command, req *tfprotov6.ConfigureProviderRequest) {
 	c.spansPlans = !former.validated.Swap(false)
-	c.announcesApply = defersOnlyInApply.MatchString(req.TerraformVersion)
+	c.announcesApply = AnnouncesApply(req.TerraformVersion)
 
 	switch sent := req.ClientCapabilities; {
 	case sent == nil, sent.DeferralAllowed && mayDeferInPlan.MatchString(req.TerraformVersion):
@@ -168,7 +168,13 @@ var mayDeferInPlan = regexp.MustCompile(`^1\.(11\.[0-3]|13\.0)\b|-`)
 
 // defersOnlyInApply matches the other versions for which neither Terraform nor OpenTofu allows deferred changes in
 // a plan. The release steps in CONTRIBUTING.md say how to check a new one.
-var defersOnlyInApply = regexp.MustCompile(`^1\.1[1-6]\.\d+$`)
+var defersOnlyInApply = regexp.MustCompile(`^1\.1[1-7]\.\d+$`)
+
+// AnnouncesApply reports whether a version of Terraform is known to allow deferred changes only in an apply. Such an
+// apply does not repeat the risk checks of its plan.
+func AnnouncesApply(version string) bool {
+	return defersOnlyInApply.MatchString(version) && !mayDeferInPlan.MatchString(version)
+}
 
 // isCertainlyApply reports whether the command cannot be a plan. With other versions than those above, that is
 // known only after the first write.

@@ -102,3 +102,22 @@ func TestPlanIsNotTakenForAnApply(t *testing.T) {
 		}
 	}
 }
+
+// The expectations of the acceptance tests follow AnnouncesApply, so it must agree with the apply.
+func TestOnlyListedVersionsSkipTheChecksInAnApply(t *testing.T) {
+	for version, isListed := range map[string]bool{
+		"1.11.4": true, "1.17.0": true, "1.17.3": true, "1.17.12": true,
+		"1.10.5": false, "1.11.3": false, "1.17.0-rc1": false, "1.18.0": false, "1.170.0": false, "2.17.0": false, "": false,
+		"1.13.0": false, // OpenTofu sends it since 1.12
+	} {
+		if got := AnnouncesApply(version); got != isListed {
+			t.Errorf("Version %q announces its apply: %t", version, got)
+		}
+		if got := configured(t, version, true).ChecksRisks(); got == isListed {
+			t.Errorf("With version %q, the apply of a saved plan checks risks: %t", version, got)
+		}
+		if !configured(t, version, false).ChecksRisks() {
+			t.Errorf("With version %q, a command that allows no deferred changes skips the checks", version)
+		}
+	}
+}
