@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -40,17 +41,10 @@ func TestAccGuesses(t *testing.T) {
 	run("plan", "-refresh-only").SaysNot("expects=apply")
 	run("destroy", "-auto-approve")
 
-	if version := w.Run("version").Succeeds().Stdout; announcesApply(version) {
+	if runstate.AnnouncesApply(w.TerraformVersion()) {
 		plan.Says("expects=plan")
 		apply.Says("expects=apply")
 	}
-}
-
-// announcesApply reports whether the output of terraform version is that of Terraform 1.11.4 or later.
-func announcesApply(version string) bool {
-	var minor, patch int
-	_, err := fmt.Sscanf(version, "Terraform v1.%d.%d\n", &minor, &patch)
-	return err == nil && (minor > 11 || minor == 11 && patch >= 4)
 }
 
 // A plan that allows deferred changes looks like an apply.

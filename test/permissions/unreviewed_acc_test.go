@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -176,6 +177,15 @@ func (tb table) expectRisks(diagnostics []cli.Diagnostic, matches func(cell) boo
 	}
 }
 
+// remedies returns the texts of each error with which an apply stops a change. If the CLI repeats the checks of the
+// plan, they can stop a change before its write does, and the error is then that of a plan.
+func (tb table) remedies() []string {
+	if runstate.AnnouncesApply(tb.TerraformVersion()) {
+		return []string{"to accept_risks", "plan again"}
+	}
+	return []string{"to accept_risks"}
+}
+
 func (tb table) expectWritten(matches func(cell) bool) {
 	tb.t.Helper()
 	for _, c := range tb.cells {
@@ -233,7 +243,7 @@ func (tb table) run() {
 	}
 
 	stopsApply := func(c cell) bool { return c.isHarmful && !tb.stopsPlan(c) }
-	tb.expectRisks(tb.Run("apply", "-json", "plan").Diagnostics("error"), stopsApply, "plan again")
+	tb.expectRisks(tb.Run("apply", "-json", "plan").Diagnostics("error"), stopsApply, tb.remedies()...)
 	tb.expectWritten(func(c cell) bool { return !c.isHarmful })
 
 	unlisted := slices.DeleteFunc(planned.Diagnostics("warning"), func(d cli.Diagnostic) bool { return !strings.Contains(d.Summary, "cannot list") })

@@ -97,11 +97,26 @@ func (w *Workspace) Remove(name string) {
 	}
 }
 
+// TerraformVersion returns the version of Terraform, such as 1.11.4, or "" if the CLI is OpenTofu.
+func (w *Workspace) TerraformVersion() string {
+	w.t.Helper()
+	if version, isTerraform := strings.CutPrefix(w.versionLine(), "Terraform v"); isTerraform {
+		return version
+	}
+	return ""
+}
+
+func (w *Workspace) versionLine() string {
+	w.t.Helper()
+	line, _, _ := strings.Cut(w.Run("version").Succeeds().Stdout, "\n")
+	return line
+}
+
 // NeedsTerraform skips the test if the CLI is older than Terraform 1.minor, or is OpenTofu. The
 // feature is the reason.
 func (w *Workspace) NeedsTerraform(minor int, feature string) {
 	w.t.Helper()
-	version, _, _ := strings.Cut(w.Run("version").Succeeds().Stdout, "\n")
+	version := w.versionLine()
 	var major, has int
 	if n, _ := fmt.Sscanf(version, "Terraform v%d.%d", &major, &has); n < 2 || major == 1 && has < minor {
 		w.t.Skipf("did not run on %s: the test of %s needs HashiCorp's Terraform 1.%d or later", version, feature, minor)
