@@ -164,7 +164,7 @@ func TestAccCancelledApplySavesTheState(t *testing.T) {
 			w.Write("main.tf", slowApply)
 			w.Run("plan", "-out=kafka.tfplan").Succeeds()
 
-			cancelStep(t, w, "terraform apply", c).Says("Interrupt received")
+			cancelStep(t, w, "terraform apply", c).Says("Stopping operation")
 			if _, ok := w.Instance("terraform_data.done"); !ok {
 				t.Error("The state lacks the resource that was created.")
 			}

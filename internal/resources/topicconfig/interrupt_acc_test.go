@@ -43,7 +43,7 @@ func TestAccTopicConfig_interruptedApply(t *testing.T) {
 	write.await(t)
 	confirmation.await(t)
 	running.Interrupt()
-	running.Wait().Exits(cli.Failed).Says("Interrupt received", "The operation was interrupted",
+	running.Wait().Exits(cli.Failed).Says("Stopping operation", "The operation was interrupted",
 		fmt.Sprintf("Error: Cannot update the configs of topic %q", updated), fmt.Sprintf("Error: Cannot create the configs of topic %q", created))
 	write.stop()
 	confirmation.stop()
