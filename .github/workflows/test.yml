@@ -9,6 +9,9 @@ on:
 permissions:
   contents: read
 
+env:
+  TERRAFORM_VERSION: "1.17.3" # for all jobs but the acceptance tests, which have a matrix of versions
+
 concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
@@ -29,6 +32,7 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
+          terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
       - run: make build
       - run: make lint
@@ -120,6 +124,7 @@ jobs:
           java-version: "25"
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
+          terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
       - run: sudo tools/install-missing.sh mvn kerberos
       - run: make ${{ matrix.target }}
@@ -144,6 +149,7 @@ jobs:
           java-version: "25"
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
+          terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
       - run: sudo tools/install-missing.sh mvn
       - run: make bench-quick
@@ -163,6 +169,7 @@ jobs:
           - { cli: terraform, version: "1.11.4" }
           - { cli: terraform, version: "~1.12.0" }
           - { cli: terraform, version: "~1.14.0" }
+          - { cli: terraform, version: "1.17.3" }
           - { cli: terraform, version: "latest" }
           - { cli: tofu, version: "1.13.15" }
           - { cli: tofu, version: "latest" }

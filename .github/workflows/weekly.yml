@@ -11,6 +11,7 @@ permissions:
 
 env:
   GO_VERSION: "1.27.x" # as in releases
+  TERRAFORM_VERSION: "1.17.3" # as in test.yml
 
 jobs:
   # The whole suites, of which each pull request runs a part.
@@ -40,6 +41,7 @@ jobs:
           java-version: "25"
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
+          terraform_version: ${{ env.TERRAFORM_VERSION }}
           terraform_wrapper: false
       - run: sudo tools/install-missing.sh mvn
       - run: make ${{ matrix.target }}

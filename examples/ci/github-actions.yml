@@ -11,7 +11,7 @@ permissions:
   contents: read
 
 env:
-  TERRAFORM_VERSION: 1.14.0 # exact, because only the version that saved a plan can apply it
+  TERRAFORM_VERSION: 1.17.3 # exact, because only the version that saved a plan can apply it
   KAFKA_BOOTSTRAP_SERVERS: kafka-1.example.com:9093,kafka-2.example.com:9093
   KAFKA_CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw
   KAFKA_TLS_ENABLED: "true"

@@ -1,5 +1,5 @@
 image:
-  name: hashicorp/terraform:1.14.0 # exact, because only the version that saved a plan can apply it
+  name: hashicorp/terraform:1.17.3 # exact, because only the version that saved a plan can apply it
   entrypoint: [""]
 
 variables:

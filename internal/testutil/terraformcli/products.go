@@ -18,7 +18,7 @@ import (
 const (
 	// terraformVersion is the version that is downloaded. Resource identity needs 1.12, list
 	// resources and actions need 1.14.
-	terraformVersion = "1.14.0"
+	terraformVersion = "1.17.3"
 
 	// downloadTimeout leaves a slow connection enough time for 30 MB.
 	downloadTimeout = 15 * time.Minute
