@@ -73,7 +73,8 @@ func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
 	case unnamedAttribute(kind, name) != "":
 		return diag.NewAttributeWarningDiagnostic(at, "Kafka spells an attribute of this certificate differently", fmt.Sprintf(
 			"Kafka does not write the attribute %q in this way, so only a mapping rule or a login can have the spelling %q.%s "+
-				"Write %s in upper case. For any other attribute, copy OID=#HEX from the output of the command below, in lower case. "+
+				"Write %s in upper case, and ST in place of S. "+
+				"For any other attribute, copy OID=#HEX from the output of the command below, in lower case. "+
 				"Then check with the client that the ACL works.\n\n  openssl x509 -noout -subject -nameopt RFC2253,oid,dump_all -in CERTIFICATE",
 			unnamedAttribute(kind, name), principal, emailAdvice(name), strings.Join(kafkaapi.AttributeKeywords(), ", ")))
 	case principalSpelling(kind, name) != principal:

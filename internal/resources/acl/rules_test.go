@@ -96,6 +96,7 @@ func TestNameOfACertificateHasOnlyAttributesOfJava(t *testing.T) {
 		"CN=app,O=Shop,street=Main 1":             `"street"`,
 		"serialNumber=7,STREET=Main 1":            `"serialNumber"`,
 		"CN=app,ou=web":                           `"ou"`,
+		"CN=app,S=Bayern,C=DE":                    "ST in place of S",
 		"CN=app,2.5.4.5=7":                        `"2.5.4.5"`,
 		`CN=app,2.5.4.5=\#7`:                      `"2.5.4.5"`,
 		"CN=app,OID.2.5.4.5=#130137":              `"OID.2.5.4.5"`,
