@@ -70,6 +70,8 @@ func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
 				"The command below prints the name after subject=. Kafka has another spelling for rare attributes, such as an email address, "+
 				"so check with the client that the ACL works.%s\n\n  openssl x509 -noout -subject -nameopt RFC2253,-esc_msb -in CERTIFICATE",
 			principal, emailAdvice(name)))
+	case principalSpelling(kind, name) != principal:
+		return misspelled(at, principal, principalSpelling(kind, name))
 	case unnamedAttribute(kind, name) != "":
 		return diag.NewAttributeWarningDiagnostic(at, "Kafka spells an attribute of this certificate differently", fmt.Sprintf(
 			"Kafka does not write the attribute %q in this way, so only a mapping rule or a login can have the spelling %q.%s "+
@@ -77,8 +79,6 @@ func checkPrincipal(at path.Path, principal string) diag.Diagnostic {
 				"For any other attribute, copy OID=#HEX from the output of the command below, in lower case. "+
 				"Then check with the client that the ACL works.\n\n  openssl x509 -noout -subject -nameopt RFC2253,oid,dump_all -in CERTIFICATE",
 			unnamedAttribute(kind, name), principal, emailAdvice(name), strings.Join(kafkaapi.AttributeKeywords(), ", ")))
-	case principalSpelling(kind, name) != principal:
-		return misspelled(at, principal, principalSpelling(kind, name))
 	case strings.Contains(wildcardCertificate.ReplaceAllString(name, ""), "*") && name != "*":
 		return diag.NewAttributeWarningDiagnostic(at, "Principal contains an asterisk", fmt.Sprintf(
 			"Kafka compares principals exactly, so %q matches no other user. Only %q is a wildcard: it matches every user.", principal, kind+":*"))

@@ -110,6 +110,11 @@ func TestNameOfACertificateHasOnlyAttributesOfJava(t *testing.T) {
 		}
 	}
 
+	// No mapping rule can have these spellings, so their own warning comes first.
+	for _, principal := range []string{"user:CN=app,ou=web", "User:CN=app,ou=web "} {
+		outcome{"warning", `"User:CN=app,ou=web"`}.verify(t, principal, checkPrincipal(path.Empty(), principal))
+	}
+
 	for _, name := range []string{"emailAddress=a+k@b.c,CN=app", "emailAddress=ä@b.c,CN=app", "mail=a@b.c,CN=app"} {
 		if said := checkPrincipal(path.Empty(), "User:"+name); said == nil || strings.Contains(said.Detail(), "1.2.840") {
 			t.Errorf("%s needs a warning without a guess of the address: %v", name, said)
