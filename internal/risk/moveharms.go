@@ -40,6 +40,16 @@ func (m Moved) Loss() Loss {
 	return loss
 }
 
+// KeepsLess returns a note if a partition gets values that delete records earlier, even if they delete none now. A plan has
+// no such note, so it is for moves that no plan has shown.
+func (m Moved) KeepsLess() []Finding {
+	loss := m.Loss()
+	if len(loss.causes) == 0 {
+		return nil
+	}
+	return []Finding{Note("New leader deletes records earlier", fmt.Sprintf("For topic %q, %s", m.Topic, loss.Causes()))}
+}
+
 // RecordLimits returns the limits that are lower at a new first replica.
 func (m Moved) RecordLimits() RecordLimits {
 	limits := RecordLimits{Topic: m.Topic}

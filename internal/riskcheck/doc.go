@@ -9,6 +9,7 @@
 //	facts.go          Facts: the data that one plan reads once
 //	apply.go          ApplyFacts: the facts for the writes that an apply judges itself
 //	written.go        the writes of configs and the moves that an apply has begun, and the values that they have replaced
+//	replacemoves.go   the check of other moves, which an apply makes only if they have no risk
 //	turns.go          which checks of an apply wait for each other
 //	outcomes.go       the ways in which the writes in progress can fail
 //	cluster.go        the requests that Facts may send

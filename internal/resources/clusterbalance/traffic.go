@@ -4,6 +4,7 @@ package clusterbalance
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-log/tflog"
@@ -12,6 +13,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
 // trafficTimeout limits the reading of the rates. Lookups in tiered storage can be slow.
@@ -43,7 +45,7 @@ func readTraffic(ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescri
 }
 
 // withTraffic returns the same work with the moves and leaders that also even out the write rates. It returns the
-// work as it is if those do not fit on the disks, would exceed the bytes that are left, or be stopped: neither an error
+// work as it is if those do not fit on the disks, would exceed the bytes that are left, or have a risk: neither an error
 // nor the progress of the apply may depend on a rate.
 func (a *applying) withTraffic(ctx context.Context, w *work) *work {
 	if w.bytesToCopy() == 0 || w.options.Scope != placement.Everything {
@@ -62,8 +64,40 @@ func (a *applying) withTraffic(ctx context.Context, w *work) *work {
 	if err != nil || rated.hasDropped || rated.bytesToCopy() == 0 {
 		return w
 	}
-	if rated.bytesToCopy() > min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied || a.obstacles(ctx, rated).HasError() {
+	if rated.bytesToCopy() > min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied || a.run.CheckDisks(rated.diskCopies()).HasError() {
+		return w
+	}
+	if !a.replaceMoves(ctx, w, rated) {
 		return w
 	}
 	return rated
+}
+
+// replaceMoves reports whether the rated work has no risk in the topics in which it differs from the plain one. The
+// checks of later writes then count its moves instead.
+func (a *applying) replaceMoves(ctx context.Context, plain, rated *work) bool {
+	topics := rated.differingTopics(plain)
+	if slices.ContainsFunc(topics, func(t *topic) bool { return t.configsErr != nil }) {
+		return false
+	}
+
+	plain, rated = plain.only(topics), rated.only(topics)
+	other := riskcheck.Alternative{Former: plain.movedPartitions(ctx), Moves: rated.movedPartitions(ctx), AllowsNotes: true}
+	other.Changes = rated.risks(ctx, other.Moves)
+
+	findings, err := a.run.ApplyFacts().ReplaceMoves(ctx, other)
+	return err == nil && len(findings) == 0
+}
+
+// differingTopics returns the topics that get other lists than with other work for the same reading.
+func (w *work) differingTopics(other *work) []*topic {
+	differs := func(p *partition) bool { return !slices.Equal(w.next(p), other.next(p)) }
+	return slices.DeleteFunc(slices.Clone(w.topics), func(t *topic) bool { return !slices.ContainsFunc(t.partitions, differs) })
+}
+
+// only returns the work of some topics, for the risk checks.
+func (w *work) only(topics []*topic) *work {
+	c := *w.cluster
+	c.topics = topics
+	return &work{cluster: &c, moves: w.moves}
 }
