@@ -91,6 +91,8 @@ const (
 	Period = 24 * time.Hour
 	// shortestSpan keeps the first records of a new topic from counting as a high rate.
 	shortestSpan = time.Minute
+	// DampedSpan is the time that each log counts as covering at least in DampedRates.
+	DampedSpan = 6 * time.Hour
 	// purgedSpan is how often brokers apply the retention by default. A log that has lost records and covers less has
 	// probably lost them to DeleteRecords. Its size then includes any number of deleted ones.
 	purgedSpan = 5 * time.Minute
@@ -101,15 +103,21 @@ const (
 // Rates returns the mean bytes per second that each log of one topic got, in the same order, or Unknown. The mean is
 // that of the Period before now. For a log whose first record is younger, it is that of the time since this record.
 // The result fits placement.Topic.Rates.
-func Rates(topic []Log, now time.Time) []float64 {
+func Rates(topic []Log, now time.Time) []float64 { return ratesOver(shortestSpan, topic, now) }
+
+// DampedRates is Rates for logs that cover at least DampedSpan. These are nearer to the truth for a burst in a short log,
+// and too low for steady traffic in one.
+func DampedRates(topic []Log, now time.Time) []float64 { return ratesOver(DampedSpan, topic, now) }
+
+func ratesOver(leastSpan time.Duration, topic []Log, now time.Time) []float64 {
 	rates := make([]float64, len(topic))
 	for i, size := range RecordSizes(topic) {
-		rates[i] = topic[i].rate(size, now)
+		rates[i] = topic[i].rate(size, now, leastSpan)
 	}
 	return rates
 }
 
-func (l Log) rate(recordSize float64, now time.Time) float64 {
+func (l Log) rate(recordSize float64, now time.Time, leastSpan time.Duration) float64 {
 	if l.End <= l.Start && l.Bytes > 0 {
 		return Unknown // DeleteRecords has removed the history
 	}
@@ -126,5 +134,5 @@ func (l Log) rate(recordSize float64, now time.Time) float64 {
 	if bytes == Unknown || age < -mostAhead || l.Start > 0 && span < purgedSpan {
 		return Unknown
 	}
-	return bytes / max(span, shortestSpan).Seconds()
+	return bytes / max(span, leastSpan).Seconds()
 }

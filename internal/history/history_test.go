@@ -68,3 +68,15 @@ func TestRates(t *testing.T) {
 		}
 	}
 }
+
+func TestDampedRatesCountSixHoursAtLeast(t *testing.T) {
+	now := time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
+
+	for span, want := range map[time.Duration]float64{time.Hour: 100, 3 * time.Hour: 300, 6 * time.Hour: 600, Period: 600} {
+		records := int64(span.Seconds())
+		log := Log{End: records, Bytes: 600 * records, First: Stamp{Time: now.Add(-span)}}
+		if got := DampedRates([]Log{log}, now)[0]; got != want {
+			t.Errorf("A log of %s with 600 bytes per second has %v, want %v", span, got, want)
+		}
+	}
+}
