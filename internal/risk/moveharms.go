@@ -8,13 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // Loss returns what the moves let Kafka delete. A follower counts like a leader, because it can lead at any time.
 func (m Moved) Loss() Loss {
-	loss := Loss{Topic: m.Topic, isTiered: configset.IsTrue(m.Own[remoteStorage]), whyUnknown: m.whyUnknown()}
+	loss := Loss{Topic: m.Topic, isTiered: m.IsTiered(), whyUnknown: m.whyUnknown()}
 	for _, r := range m.routes() {
 		judge := func(edits []Edit) []Effect { return r.change(edits).Effects(DataLoss) }
 

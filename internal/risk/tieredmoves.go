@@ -13,6 +13,9 @@ import (
 // TieredLimitKeys returns the configs that HasTieredLimit reads.
 func TieredLimitKeys() []string { return []string{remoteStorage, retentionBytes} }
 
+// IsTiered reports whether the topic has tiered storage now.
+func (c Inheritance) IsTiered() bool { return configset.IsTrue(c.Own[remoteStorage]) }
+
 // HasTieredLimit reports whether the topic is tiered and has a retention.bytes at one of its brokers when the moves of a
 // request begin. Only the edits of that request count, because others may be planned or written later.
 func (c Inheritance) HasTieredLimit(request string) bool {

@@ -53,3 +53,14 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 		return risk.TieredMove(name, f.Records(ctx, name, partitions...))
 	})
 }
+
+// HasTieredLimit reports whether a topic is tiered, and has a retention.bytes at one of the brokers or may have one there.
+// described has risk.TieredLimitKeys with their synonyms.
+func (f *Facts) HasTieredLimit(ctx context.Context, described kafkaapi.EntityConfigs, brokers []int32) bool {
+	if !(risk.Inheritance{Own: described.OwnValues()}).IsTiered() {
+		return false
+	}
+
+	topic, down := f.BrokersOf(ctx, described, brokers)
+	return len(down) > 0 || topic.HasTieredLimit("")
+}

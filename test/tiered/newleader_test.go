@@ -96,3 +96,24 @@ func TestReplicaThatFollowsFirstKeepsAllRecords(t *testing.T) {
 func waitForTieringTasks() {
 	time.Sleep(3 * time.Second) // no request shows that a task has run
 }
+
+// Broker 1 leads the two busy partitions of each topic, and broker 2 the two idle ones.
+func TestWriteRatesLeaveATopicWithASizeLimitAlone(t *testing.T) {
+	h := newHarness(t)
+	limited, unlimited := h.prefix+"limited", h.prefix+"unlimited"
+	for name, limit := range map[string]string{limited: sizeLimit["retention.bytes"], unlimited: "-1"} {
+		h.Cluster.CreateTopicOn(t, name, []int32{1, 2}, []int32{1, 2}, []int32{2, 1}, []int32{2, 1})
+		h.ChangeConfigs(acctest.Topic(name), acctest.Change{"remote.storage.enable": "true", "retention.bytes": limit})
+		h.Cluster.ProduceRecords(t, name, 2, testbed.Records{Count: 100, Bytes: 1000})
+	}
+
+	said := h.Apply(h.Resource("kafka_cluster_balance"), values{"write_rate_trigger": "1"})
+	said.Warning(t, "Write rates of the leaders").Expect(t, fmt.Sprintf("do not change topic %q", limited), "retention.bytes")
+
+	lists := h.Cluster.Spread(t, h.prefix).Lists
+	for partition, want := range map[string]int32{limited + "-0": 1, limited + "-1": 1, unlimited + "-0": 2, unlimited + "-1": 2} {
+		if lists[partition][0] != want {
+			t.Errorf("Broker %d is not first for %s: %v", want, partition, lists)
+		}
+	}
+}

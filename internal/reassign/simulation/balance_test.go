@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 func TestBalanceKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, simulateBalance, "submissions", "elections", "interrupts", "copies above 90 %", "bounded applies",
 		"applies after a broker joined", "moves while a broker is not well", "throttles of another tool", "cancellations",
-		"ways out", "empty plans", "moves that end just before an apply", "balances that nothing limits")
+		"ways out", "empty plans", "moves that end just before an apply", "balances that nothing limits", "triggers with rates")
 }
 
 // goal is the configuration of kafka_cluster_balance.
@@ -26,6 +27,8 @@ type goal struct {
 	// maxBytes and tolerance are not declared if they are 0.
 	maxBytes  int64
 	tolerance float64
+	// trigger is not declared if it is 0.
+	trigger int
 }
 
 func (g goal) values() acctest.Values {
@@ -46,12 +49,15 @@ func (g goal) values() acctest.Values {
 	if g.tolerance > 0 {
 		values["tolerance"] = g.tolerance
 	}
+	if g.trigger > 0 {
+		values["write_rate_trigger"] = fmt.Sprint(g.trigger)
+	}
 	return values
 }
 
-// copiesLike reports whether two goals differ at most in the demoted brokers.
+// copiesLike reports whether two goals differ at most in the demoted brokers and the trigger.
 func (g goal) copiesLike(other goal) bool {
-	g.demoted, other.demoted = nil, nil
+	g.demoted, g.trigger = other.demoted, other.trigger
 	return fmt.Sprint(g.values()) == fmt.Sprint(other.values())
 }
 
@@ -126,6 +132,8 @@ func (o *operator) editGoal() {
 		o.goal.maxBytes = 300*mib + o.Int64N(500*mib)
 	case 8:
 		o.goal.tolerance = oneOf(o.dice, 0.02, 0.5, 1)
+	case 9, 10:
+		o.goal.trigger++
 	}
 }
 
@@ -170,7 +178,7 @@ func (o *operator) plan() (*acctest.Plan, *review) {
 	r := o.newReview(o.goal)
 	r.isInState = o.resource.Exists()
 	r.isBounded = r.isInState && o.goal.copiesLike(o.applied)
-	r.isDrift = r.isBounded && slices.Equal(o.goal.demoted, o.applied.demoted)
+	r.isDrift = r.isBounded && slices.Equal(o.goal.demoted, o.applied.demoted) && o.goal.trigger == o.applied.trigger
 
 	o.terraform.Context = o.t.Context()
 	plan := o.terraform.Plan(o.resource, o.goal.values().With("on_interruption", string(o.onInterruption)))
@@ -197,7 +205,7 @@ func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.
 	}
 
 	o.terraform.Context = ctx
-	said := slices.DeleteFunc(o.terraform.ApplyPlan(plan), lacksAddress)
+	said := o.withoutReport(o.terraform.ApplyPlan(plan))
 	if len(said.Errors()) == 0 {
 		o.applied = o.goal
 	}
@@ -215,4 +223,17 @@ func (o *operator) applyPlan(plan *acctest.Plan, r *review, interruptAfter time.
 		}
 	}
 	return said
+}
+
+// withoutReport removes the report of a new trigger, which each successful apply of one must have, and no other.
+func (o *operator) withoutReport(said acctest.Diagnostics) acctest.Diagnostics {
+	rest := slices.DeleteFunc(slices.Clone(said), func(d acctest.Diagnostic) bool { return d.Summary == "Write rates of the leaders" })
+	if isDue := o.goal.trigger != o.applied.trigger && len(said.Errors()) == 0; isDue != (len(said)-len(rest) == 1) {
+		o.fail("only the successful apply of a new trigger reports the rates", said)
+	}
+
+	if strings.Contains(said.String(), "Each broker leads") {
+		o.change(func() { o.counts["triggers with rates"]++ })
+	}
+	return rest
 }

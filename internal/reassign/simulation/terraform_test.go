@@ -15,7 +15,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/clusterbalance"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 )
 
 // process is one run of a provider that has only kafka_cluster_balance, on the simulated cluster.
@@ -47,14 +46,13 @@ type server struct {
 }
 
 func newServer(c *cluster, settings reassign.Settings) server {
-	// The client has no address. It only marks the run as connected.
-	run := &runstate.Run{Kafka: kafkaapi.NewClient(kafkaapi.Options{}), Reassignment: settings, Executor: reassign.New(c, settings)}
-	return server{providerserver.NewProtocol6(&process{c, run})(), run}
-}
+	// The risk checks of an apply get no client, so they find nothing. A failed check would rule out the write rates.
+	run := &runstate.Run{Reassignment: settings, Executor: reassign.New(c, settings)}
+	run.ApplyFacts()
 
-// lacksAddress reports whether a warning is about a risk that was not checked, because the client has no address.
-func lacksAddress(d acctest.Diagnostic) bool {
-	return d.Warning && d.Contains("did not check") && d.Contains("there is no bootstrap server")
+	// The client has no address. It only marks the run as connected.
+	run.Kafka = kafkaapi.NewClient(kafkaapi.Options{})
+	return server{providerserver.NewProtocol6(&process{c, run})(), run}
 }
 
 func (s server) CloseIdle() { _ = s.run.Kafka.Close() }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
@@ -53,24 +52,23 @@ type applying struct {
 	// keepsRacks: a round has left all partitions on as many racks, so the plan may not have announced fewer.
 	keepsRacks bool
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
-	cutBy string
-	// traffic is read once, before the first copy.
-	traffic     overview.Traffic
-	hasMeasured bool
-	diags       diag.Diagnostics
+	cutBy  string
+	rating rating
+	diags  diag.Diagnostics
 }
 
 // balance moves replicas until the goal, max_bytes or the bound is reached, and then elects the leaders. It decides
 // again after each round, so its last reading shows what is left.
 func (a *applying) balance(ctx context.Context) {
 	w := a.decide(ctx)
-	if w != nil && w.isPending() && isDenied(ctx, a.kafka) {
+	first := w
+	if w != nil && (w.isPending() || a.rating.isTriggered) && isDenied(ctx, a.kafka) {
 		a.diags.AddError(failureSummary, deniedText+" "+runstate.NothingWritten+" Grant it, or connect as another principal.")
 		return
 	}
 
 	if w != nil && len(w.cancellations) > 0 {
-		if a.runJobs(ctx, w.cancelJobs()); a.diags.HasError() {
+		if a.runJobs(ctx, w.cancelJobs(), nil); a.diags.HasError() {
 			return
 		}
 		w = a.decide(ctx)
@@ -88,7 +86,7 @@ func (a *applying) balance(ctx context.Context) {
 		if a.diags.Append(a.obstacles(ctx, part)...); a.diags.HasError() {
 			break
 		}
-		if a.move(ctx, a.withTraffic(ctx, part)); ctx.Err() != nil && a.diags.HasError() {
+		if a.move(ctx, a.withRates(ctx, part)); ctx.Err() != nil && a.diags.HasError() {
 			return
 		}
 		w = a.decide(ctx)
@@ -98,11 +96,17 @@ func (a *applying) balance(ctx context.Context) {
 	}
 
 	// After a failed move, the other partitions still get their leaders.
-	if a.elect(ctx, w.elections()); !a.diags.HasError() {
-		a.warnOfRest(w)
-		a.reviewed = newReviewed(w.cluster)
-		a.reviewed.Bytes = w.bytesToCopy()
+	elected := a.elect(ctx, w.elections())
+	if a.diags.HasError() {
+		return
 	}
+
+	a.warnOfRest(w)
+	if a.rating.isTriggered {
+		a.diags.Append(a.rating.report(first, w, elected))
+	}
+	a.reviewed = newReviewed(w.cluster)
+	a.reviewed.Bytes = w.bytesToCopy()
 }
 
 // private returns the private state after the apply. On a quiet cluster, the next refresh finds the same, so a check for
@@ -155,7 +159,7 @@ func (a *applying) nextPart(w *work) *work {
 	}
 	// The first round waits for others in any case, because the plan may have announced that.
 	part.skipsOthers = reason != "" && a.copied > 0
-	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 {
+	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 && !a.rating.isOwed() {
 		return nil
 	}
 	return part
@@ -202,7 +206,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 		return
 	}
 
-	results := a.runJobs(ctx, w.jobs())
+	results := a.runJobs(ctx, w.jobs(), w.onlyRated())
 	results.addRunning(a.moving)
 	a.rates = results.rates(a.rates, w.rates)
 
@@ -234,18 +238,18 @@ func (a *applying) await(ctx context.Context, jobs []reassign.Job) {
 
 // runJobs gives the jobs of all topics to the executor at once, and waits for them. It begins when no other resource
 // of the apply is changing the replicas of these topics. If one has changed them since the reading, the executor
-// rejects the moves, and the next round decides again.
-func (a *applying) runJobs(ctx context.Context, jobs []reassign.Job) outcomes {
-	results := make(outcomes, len(jobs))
-	unlocks, err := a.lockTopics(ctx, jobs)
+// rejects the moves, and the next round decides again. onlyRated is that of lockTopics.
+func (a *applying) runJobs(ctx context.Context, all []reassign.Job, onlyRated map[string]bool) (results outcomes) {
+	jobs, unlocks, err := a.lockTopics(ctx, all, onlyRated)
 	if err != nil {
-		for i, job := range jobs {
-			results[i] = notStarted(job, err)
+		for _, job := range all {
+			results = append(results, notStarted(job, err))
 		}
 		a.diags.Append(results.diagnostics()...)
 		return results
 	}
 
+	results = make(outcomes, len(jobs))
 	for i, job := range jobs {
 		jobs[i].OnInterruption, jobs[i].Creates, jobs[i].OnlyKnownRates = a.onInterruption, a.creates, a.hasSeenOthers
 		a.run.MarkRebalanced(job.Topic)
@@ -264,27 +268,38 @@ func (a *applying) runJobs(ctx context.Context, jobs []reassign.Job) outcomes {
 	return results
 }
 
-// lockTopics takes the lock of each job's topic, or none after an error. Other resources hold one at a time.
-func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job) (unlocks []func(), err error) {
+// lockTopics takes the lock of each job's topic, or none after an error. Other resources hold one at a time. Their copies
+// can take hours, so it leaves out the job of a topic in onlyRated instead of waiting.
+func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job, onlyRated map[string]bool) (locked []reassign.Job, unlocks []func(), err error) {
 	for _, job := range jobs {
-		unlock, err := a.run.Begin(ctx, runstate.AssignmentKey(job.Topic))
-		if err != nil {
+		var unlock func()
+		if key := runstate.AssignmentKey(job.Topic); onlyRated[job.Topic] {
+			unlock = a.run.TryBegin(key)
+		} else {
+			unlock, err = a.run.Begin(ctx, key)
+		}
+
+		switch {
+		case err != nil:
 			for _, unlock := range unlocks {
 				unlock()
 			}
-			return nil, err
+			return nil, nil, err
+		case unlock == nil:
+			a.rating.fixed[job.Topic] = fixedByMove
+		default:
+			locked, unlocks = append(locked, job), append(unlocks, unlock)
 		}
-		unlocks = append(unlocks, unlock)
 	}
-	return unlocks, nil
+	return locked, unlocks, nil
 }
 
 // elect makes the first replicas of partitions their leaders, and waits until all brokers show that.
-func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartitions) {
+func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartitions) (elected kafkaapi.TopicPartitions) {
 	elections, err := reassign.Elect(ctx, a.kafka, partitions)
 	if err != nil {
 		a.diags.AddError(failureSummary, "The leaders were not elected. "+explain(err))
-		return
+		return nil
 	}
 	if elections.Count > 0 {
 		a.kafka.AwaitPreferredLeaders(ctx, elections.Elected)
@@ -297,6 +312,7 @@ func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartition
 	if len(reasons) > 0 {
 		a.diags.AddWarning("Some leaders were not elected", firstOf(reasons)+"\n\nThe next apply tries again.")
 	}
+	return elections.Elected
 }
 
 // warnOfRest warns if the cluster is not as declared. State says balanced = true until the next refresh, because

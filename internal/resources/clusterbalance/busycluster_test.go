@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -119,5 +120,73 @@ func withoutChecks(t *testing.T, a *applying) *applying {
 // growing returns a cluster with a new broker 3, whose sizes do not show that the topics of broker 1 are busy.
 func growing() *busyCluster {
 	c := &busyCluster{described: onBrokers(3, 0)}
-	return c.add("idle", 9, 0, 1).add("hot", 6, 1000, 1).add("idle", 15, 0, 2)
+	return c.add("idle", 9, 0, 1).add("hot", 6, hotRate, 1).add("idle", 15, 0, 2)
+}
+
+const hotRate = 1024
+
+// hotBroker returns a cluster with even sizes and leaders, in which broker 1 leads all traffic.
+func hotBroker() *busyCluster {
+	c := &busyCluster{described: onBrokers(3, 0)}
+	return c.add("hot", 6, hotRate, 1, 2, 3).add("idle", 6, 0, 2, 3, 1).add("idle", 6, 0, 3, 1, 2)
+}
+
+// triggered is applying with a new write_rate_trigger.
+func (c *busyCluster) triggered(g goal) *applying {
+	a := c.applying(g)
+	a.rating.isTriggered = true
+	return a
+}
+
+// choose returns the plain work of an apply's first round, and the one that it makes.
+func (c *busyCluster) choose(t *testing.T, a *applying) (plain, chosen *work) {
+	t.Helper()
+	plain = decided(t, c.read(a.goal), a.goal)
+	return plain, a.withRates(t.Context(), plain)
+}
+
+// take gives the topics the lists of some work.
+func (c *busyCluster) take(w *work) {
+	for p, next := range w.moves {
+		c.topic(p.topic.Name).lists[p.Partition] = next
+	}
+}
+
+// apply makes one round, which must leave no move, and returns its plain work.
+func (c *busyCluster) apply(t *testing.T, a *applying) *work {
+	t.Helper()
+	plain, chosen := c.choose(t, a)
+	c.take(chosen)
+	if left := decided(t, c.read(a.goal), a.goal).moves; len(left) > 0 {
+		t.Errorf("The next plan has the moves %v", left)
+	}
+	return plain
+}
+
+// hotLeaders returns how many hot topics brokers 1 to 3 lead.
+func (c *busyCluster) hotLeaders() []int {
+	led := make([]int, 3)
+	for _, t := range c.topics {
+		if strings.HasPrefix(t.name, "hot") {
+			led[t.lists[0][0]-1]++
+		}
+	}
+	return led
+}
+
+func (c *busyCluster) expectHot(t *testing.T, want ...int) {
+	t.Helper()
+	if led := c.hotLeaders(); !slices.Equal(led, want) {
+		t.Errorf("The brokers lead %v of the hot topics, want %v", led, want)
+	}
+}
+
+// expectReport fails the test unless the report for the present lists has all texts, and no line that pipelines take for a risk.
+func (c *busyCluster) expectReport(t *testing.T, a *applying, texts ...string) {
+	t.Helper()
+	w := decided(t, c.read(a.goal), a.goal)
+	said := a.rating.report(w, w, nil).Detail()
+	if strings.Contains(said, "Risk:") || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(said, text) }) {
+		t.Errorf("Want %q in the report:\n%s", texts, said)
+	}
 }

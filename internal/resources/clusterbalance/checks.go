@@ -19,7 +19,7 @@ import (
 )
 
 // review returns the warning of a plan with changes, its risks and its errors.
-func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.Diagnostics {
+func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound, isTriggered bool) diag.Diagnostics {
 	c, isRefreshed, err := r.readForPlan(ctx, g, e)
 	if err != nil {
 		return diag.Diagnostics{readFailure(err)}
@@ -37,7 +37,7 @@ func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound) diag.
 		w.shortfalls = []string{"The last refresh found less work than there is now. Plan with a refresh to see all of it."}
 	}
 
-	facts := r.conditionsOf(ctx, w)
+	facts := r.conditionsOf(ctx, w, isTriggered)
 	facts.limit = b.text(g, e.creates, isRefreshed)
 	diags := diag.Diagnostics{w.summary(facts)}
 	diags.Append(r.run.CheckDisks(w.diskCopies())...)
@@ -59,13 +59,12 @@ func (r *Resource) readForPlan(ctx context.Context, g goal, e earlier) (c *clust
 }
 
 // conditionsOf reads the rates and the permission with which the work would be done.
-func (r *Resource) conditionsOf(ctx context.Context, w *work) conditions {
-	c := conditions{throttle: r.run.Reassignment.ThrottleBytesPerSecond, isThrottleUnknown: r.run.ThrottleUnknown}
-	c.isDenied = w.isPending() && isDenied(ctx, r.kafka())
+func (r *Resource) conditionsOf(ctx context.Context, w *work, isTriggered bool) conditions {
+	c := conditions{throttle: r.run.Reassignment.ThrottleBytesPerSecond, isThrottleUnknown: r.run.ThrottleUnknown, isTriggered: isTriggered}
+	c.isDenied = (w.isPending() || isTriggered) && isDenied(ctx, r.kafka())
 
 	if c.throttle > 0 && len(w.jobs()) > 0 {
-		well := w.brokersWhere(func(b *broker) bool { return b.trouble == "" })
-		c.limits = throttle.ReadLimits(ctx, r.kafka(), well, c.throttle, w.earlierApply())
+		c.limits = throttle.ReadLimits(ctx, r.kafka(), w.wellBrokers(), c.throttle, w.earlierApply())
 	}
 	return c
 }
@@ -100,15 +99,18 @@ func isDenied(ctx context.Context, kafka Kafka) bool {
 }
 
 // unknownMoves returns the warning of a plan that cannot compute the moves.
-func (r *Resource) unknownMoves() (diags diag.Diagnostics) {
+func (r *Resource) unknownMoves(isTriggered bool) (diags diag.Diagnostics) {
 	reason := "An attribute of " + typeName + " is not known yet."
 	if r.run.Kafka == nil {
 		reason = r.run.Offline
 	}
 
-	diags.AddWarning("Moves of the balance are not known until the apply", reason+
-		" The apply may copy any amount of data up to max_bytes. To see the moves first, apply the resources "+
-		"that the value depends on with -target, and plan again.")
+	detail := reason + " The apply may copy any amount of data up to max_bytes. To see the moves first, apply the resources " +
+		"that the value depends on with -target, and plan again."
+	if isTriggered {
+		detail += "\n\n" + triggerText
+	}
+	diags.AddWarning("Moves of the balance are not known until the apply", detail)
 	return diags
 }
 

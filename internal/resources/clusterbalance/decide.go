@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
@@ -41,6 +42,8 @@ type work struct {
 	rates throttle.Rates
 	// shortfalls say which parts of the goal the moves do not reach, and why.
 	shortfalls []string
+	// plain is the work without rates, if this one only gives its lists another order.
+	plain *work
 }
 
 // decide returns the work that a goal needs. noted are the throttle rates that earlier applies have left. The error
@@ -122,6 +125,11 @@ func (c *cluster) unwell(g goal) []int32 {
 	return placement.Added(slices.Concat(g.toEmpty, g.Cordoned), c.brokersWhere(func(b *broker) bool { return b.trouble != "" }))
 }
 
+// wellBrokers returns the brokers that can take replicas.
+func (c *cluster) wellBrokers() []int32 {
+	return c.brokersWhere(func(b *broker) bool { return b.trouble == "" })
+}
+
 // listedBrokers returns the brokers that may keep their replicas.
 func (w *work) listedBrokers() (listed []placement.Broker) {
 	for _, b := range w.sortedBrokers() {
@@ -132,18 +140,19 @@ func (w *work) listedBrokers() (listed []placement.Broker) {
 	return listed
 }
 
-// plannerTopics returns the planner's input. It leaves a partition that is held as it leaves one that is moving.
-func (w *work) plannerTopics() map[string]placement.Topic {
+// plannerTopics returns the planner's input. It leaves a partition that is held as it leaves one that is moving. rates
+// may be nil.
+func (w *work) plannerTopics(listOf func(*partition) []int32, rates overview.Traffic) map[string]placement.Topic {
 	topics := make(map[string]placement.Topic, len(w.topics))
 	for _, t := range w.topics {
 		input := placement.Topic{Keep: t.isKept, Unhealthy: map[int][]int32{}}
 
 		for i, p := range t.partitions {
-			input.Assignment = append(input.Assignment, p.target)
+			input.Assignment = append(input.Assignment, listOf(p))
 			input.Sizes = append(input.Sizes, p.size)
-			if rate, isKnown := w.goal.traffic[p.id()]; isKnown {
+			if rate, isKnown := rates[p.id()]; isKnown {
 				input.Rates = append(input.Rates, rate)
-			} else if w.goal.traffic != nil {
+			} else if rates != nil {
 				input.Rates = append(input.Rates, -1)
 			}
 			if w.holds[p] != notHeld {
@@ -158,11 +167,11 @@ func (w *work) plannerTopics() map[string]placement.Topic {
 	return topics
 }
 
-func (w *work) changesOf(plan placement.ClusterPlan) map[*partition][]int32 {
+func (w *work) changesOf(lists map[string]placement.Assignment) map[*partition][]int32 {
 	changes := map[*partition][]int32{}
 	for _, t := range w.topics {
 		for i, p := range t.partitions {
-			if next := plan.Assignments[t.Name][i]; !slices.Equal(next, p.target) {
+			if next := lists[t.Name][i]; !slices.Equal(next, p.target) {
 				changes[p] = next
 			}
 		}

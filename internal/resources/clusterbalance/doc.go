@@ -15,7 +15,9 @@
 //	disks.go       the texts about disks
 //	purposes.go    the reason for each copy
 //	running.go     the reassignments in progress: its own, those of others, and those to cancel
-//	traffic.go     the write rates, by which an apply chooses among the moves
+//	traffic.go     reads the write rates
+//	rated.go       chooses between the work with write rates and the plain one
+//	ratereport.go  the texts about write_rate_trigger and write rates
 //	bound.go       the most that an apply may do after its plan
 //	holds.go       the partitions that cannot move now
 //	shortfalls.go  the parts of the goal that are not reached, with their reasons

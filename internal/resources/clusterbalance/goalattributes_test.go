@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 )
 
-// notOfTheGoal are the attributes whose change moves no replica and no leader.
-var notOfTheGoal = []string{attrOnInterruption, attrBalanced, "timeouts"}
+// notOfTheGoal are the attributes that do not decide whether a refresh finds work.
+var notOfTheGoal = []string{attrOnInterruption, attrTrigger, attrBalanced, "timeouts"}
 
 // If hasGoalOf or isKnown lacks an attribute of the schema, a change of that attribute plans no moves.
 func TestEachAttributeBelongsToTheGoalOrIsListed(t *testing.T) {

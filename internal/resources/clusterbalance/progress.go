@@ -59,13 +59,7 @@ func (w *work) leadsToTheEnd() bool {
 	options := w.options
 	options.Room = nil
 
-	topics := w.plannerTopics()
-	for _, t := range w.topics {
-		for i, p := range t.partitions {
-			topics[t.Name].Assignment[i] = w.next(p)
-		}
-	}
-
+	topics := w.plannerTopics(w.next, w.goal.traffic)
 	for range 1 + w.foreseeableApplies() {
 		next, err := placement.RebalanceCluster(topics, w.listedBrokers(), options)
 		if err != nil {

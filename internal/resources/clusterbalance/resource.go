@@ -105,16 +105,16 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 			resp.Diagnostics.Append(refreshed.Shortfall...)
 		}
 	case r.run.Kafka == nil || !plan.isKnown(ctx):
-		resp.Diagnostics.Append(r.unknownMoves()...)
+		resp.Diagnostics.Append(r.unknownMoves(plan.hasNewTrigger(state))...)
 	case r.run.ChecksRisks(): // otherwise the apply follows at once, and makes the same checks
-		resp.Diagnostics.Append(r.review(ctx, plan.goal(), e, boundOf(noted, plan, state))...)
+		resp.Diagnostics.Append(r.review(ctx, plan.goal(), e, boundOf(noted, plan, state), plan.hasNewTrigger(state))...)
 	}
 }
 
 // needsApply reports whether an apply has to look at the cluster. It does not if only the timeouts change. The
 // state of a create is the zero value.
 func needsApply(plan, state model) bool {
-	return !state.Balanced.ValueBool() || !plan.hasGoalOf(state)
+	return !state.Balanced.ValueBool() || !plan.hasGoalOf(state) || plan.hasNewTrigger(state)
 }
 
 // Create balances the cluster. After an error there is no state, so nothing is tainted: the next apply is the same
@@ -130,7 +130,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		return
 	}
 
-	a := r.newApplying(plan, r.earlier(private{}, true), bound{})
+	a := r.newApplying(plan, model{}, r.earlier(private{}, true), bound{})
 	a.balance(limited)
 	if resp.Diagnostics.Append(a.diags...); resp.Diagnostics.HasError() {
 		return
@@ -139,13 +139,14 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	resp.Diagnostics.Append(shared.WritePrivate(ctx, resp.Private, privateKey, a.private())...)
 }
 
-func (r *Resource) newApplying(plan model, e earlier, b bound) *applying {
+func (r *Resource) newApplying(plan, state model, e earlier, b bound) *applying {
 	return &applying{
 		run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), earlier: e, bound: b, moved: map[string]bool{},
+		rating: rating{isTriggered: plan.hasNewTrigger(state)},
 	}
 }
 
-// Update balances the cluster. After an error, state keeps the former goal and says that work is pending.
+// Update balances the cluster. After an error, state keeps the former goal and trigger, and says that work is pending.
 func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse) {
 	var plan, state model
 	resp.Diagnostics.Append(req.Plan.Get(ctx, &plan)...)
@@ -162,7 +163,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	}
 
 	if needsApply(plan, state) {
-		a := r.newApplying(plan, r.earlier(noted, false), boundOf(noted, plan, state))
+		a := r.newApplying(plan, state, r.earlier(noted, false), boundOf(noted, plan, state))
 		a.balance(limited)
 		noted = a.private()
 		resp.Diagnostics.Append(a.diags...)

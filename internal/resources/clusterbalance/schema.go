@@ -34,6 +34,7 @@ import (
 const (
 	attrCapacity       = "capacity"
 	attrOnInterruption = "on_interruption"
+	attrTrigger        = "write_rate_trigger"
 	attrBalanced       = "balanced"
 	attrClusterID      = "cluster_id"
 )
@@ -47,6 +48,7 @@ type model struct {
 	Demoted        types.Set      `tfsdk:"demoted"`
 	Capacity       types.Map      `tfsdk:"capacity"`
 	OnInterruption types.String   `tfsdk:"on_interruption"`
+	Trigger        types.String   `tfsdk:"write_rate_trigger"`
 	Balanced       types.Bool     `tfsdk:"balanced"`
 	Timeouts       timeouts.Value `tfsdk:"timeouts"`
 }
@@ -86,6 +88,11 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 			},
 			attrCapacity:       capacityAttribute(),
 			attrOnInterruption: assignment.Attributes()[attrOnInterruption],
+			attrTrigger: schema.StringAttribute{
+				Optional: true,
+				MarkdownDescription: "Any text. With each new value, the apply evens out the write rates of the leaders, and copies " +
+					"no data for that. A create counts as a new value. Removing the attribute changes nothing.",
+			},
 			attrBalanced: schema.BoolAttribute{
 				Computed: true,
 				Default:  booldefault.StaticBool(true),
@@ -180,6 +187,12 @@ func (m model) hasGoalOf(other model) bool {
 	return m.BrokersToEmpty.Equal(other.BrokersToEmpty) && m.Keep.Equal(other.Keep) && m.MaxBytes.Equal(other.MaxBytes) &&
 		m.Tolerance.Equal(other.Tolerance) && m.Cordoned.Equal(other.Cordoned) && m.Demoted.Equal(other.Demoted) &&
 		m.Capacity.Equal(other.Capacity)
+}
+
+// hasNewTrigger reports whether write_rate_trigger has, or may get, another value than in the state. It is no part of the
+// goal, because a changed goal has no bound on its bytes.
+func (m model) hasNewTrigger(state model) bool {
+	return !m.Trigger.IsNull() && !m.Trigger.Equal(state.Trigger)
 }
 
 // goal returns the goal of a model whose attributes are known and valid.

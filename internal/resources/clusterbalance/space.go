@@ -46,12 +46,13 @@ func (w *work) empties(t reassign.Transfer) bool { return placement.HasAny(t.Fro
 
 // planOnce sets the planner's moves and their preview.
 func (w *work) planOnce(options placement.Options) (placement.ClusterPlan, error) {
-	plan, err := placement.PlanCluster(w.plannerTopics(), w.listedBrokers(), options)
+	topics := w.plannerTopics(func(p *partition) []int32 { return p.target }, w.goal.traffic)
+	plan, err := placement.PlanCluster(topics, w.listedBrokers(), options)
 	if err != nil {
 		return plan, err
 	}
 
-	w.moves = w.changesOf(plan)
+	w.moves = w.changesOf(plan.Assignments)
 	w.dropUnsafeMoves()
 	w.preview = w.newPreview()
 	return plan, nil

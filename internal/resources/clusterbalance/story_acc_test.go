@@ -39,6 +39,7 @@ func TestAccClusterBalance_story(t *testing.T) {
 		t.Run("state of "+release, func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t), release) })
 	}
 	t.Run("revert of a move", func(t *testing.T) { revertBesideBalance(newHarness(t, cluster), cli.New(t)) })
+	t.Run("rates beside a shorter retention", func(t *testing.T) { keepHarmfulLeaders(newHarness(t, cluster)) })
 	t.Run("throttle of another tool", func(t *testing.T) { keepOtherThrottle(newHarness(t, cluster)) })
 	t.Run("another tool empties a broker", func(t *testing.T) { awaitOtherTool(newHarness(t, cluster)) })
 	t.Run("lost target", func(t *testing.T) { loseTarget(newHarness(t, cluster)) })
@@ -247,6 +248,7 @@ func breakBroker(h harness) {
 
 	h.Cluster.TakeDown(h.t, 4)
 	h.expectNoChanges(r, values{}).OneWarning(h.t).Expect(h.t, "Broker 4 is down")
+	h.Apply(r, values{trigger: "1"}).Warning(h.t, report).Expect(h.t, "Broker 4 is down", "brokers_to_empty")
 
 	h.Provider["reassignment"] = values{"throttle_bytes_per_second": fast}
 	emptied := values{"brokers_to_empty": []any{4}}

@@ -32,6 +32,8 @@ type conditions struct {
 	limit string
 	// isDenied: the principal may not move replicas.
 	isDenied bool
+	// isTriggered: write_rate_trigger has a new value.
+	isTriggered bool
 }
 
 // load is a broker before and after the work. Its leaders are the real ones, not the first replicas of the lists.
@@ -107,7 +109,7 @@ func (w *work) summary(c conditions) diag.Diagnostic {
 
 // steps says what the apply does, and how long it takes.
 func (w *work) steps(c conditions) string {
-	if !w.isPending() {
+	if !w.isPending() && !c.isTriggered {
 		return "No replica moves, and no leader changes."
 	}
 
@@ -142,6 +144,9 @@ func (w *work) steps(c conditions) string {
 	}
 	if w.preview.Bytes+w.preview.BytesLeft > 0 {
 		sentences = append(sentences, w.durationText(c))
+	}
+	if c.isTriggered {
+		sentences = append(sentences, triggerText)
 	}
 	return strings.Join(sentences, " ")
 }
@@ -179,15 +184,22 @@ func (w *work) durationText(c conditions) string {
 	return strings.TrimSpace(text + " " + otherRate)
 }
 
-// table returns a line for each broker. The lines begin with a space, so Terraform does not wrap them.
+// table returns a line for each broker.
 func (w *work) table(loads []*load) string {
+	rows := []string{"broker\treplicas\tleaders\tbytes\t% full"}
+	for _, l := range loads {
+		rows = append(rows, fmt.Sprintf("%d\t%d -> %d\t%s\t%s\t%s", l.id, l.before.Replicas, l.after.Replicas,
+			l.leadersText(), l.bytesText(), w.fullestText(l)))
+	}
+	return aligned(rows)
+}
+
+// aligned returns rows with tabs as a table. The lines begin with a space, so Terraform does not wrap them.
+func aligned(rows []string) string {
 	var text strings.Builder
 	columns := tabwriter.NewWriter(&text, 0, 0, 2, ' ', tabwriter.AlignRight)
-
-	fmt.Fprintln(columns, "broker\treplicas\tleaders\tbytes\t% full\t")
-	for _, l := range loads {
-		fmt.Fprintf(columns, "%d\t%d -> %d\t%s\t%s\t%s\t\n", l.id, l.before.Replicas, l.after.Replicas,
-			l.leadersText(), l.bytesText(), w.fullestText(l))
+	for _, row := range rows {
+		fmt.Fprintln(columns, row+"\t")
 	}
 
 	_ = columns.Flush() // a strings.Builder does not fail
