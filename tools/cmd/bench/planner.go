@@ -28,7 +28,8 @@ var plannerTables = map[string]func() (string, error){
 	},
 	trafficTableName: func() (string, error) {
 		figures, err := measureTraffic(trafficCases(), trafficSeeds)
-		return trafficTable(figures), err
+		ofLeaders, leadersErr := measureLeaders(leaderCases(), trafficSeeds)
+		return trafficTable(figures) + leaderTable(ofLeaders), cmp.Or(err, leadersErr)
 	},
 }
 

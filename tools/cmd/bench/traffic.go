@@ -67,8 +67,8 @@ func trafficCases() []trafficCase {
 // trafficCluster is a cluster whose topics have their true mean rates.
 type trafficCluster struct {
 	plannerInput
-	// stored are the rates that the provider reads from the logs.
-	stored map[string][]float64
+	// stored are the rates that the provider reads from the logs, and damped those of history.DampedRates.
+	stored, damped map[string][]float64
 }
 
 // build returns a cluster with the options of kafka_cluster_balance. Busy topics tend to have more
@@ -79,9 +79,9 @@ func (c trafficCase) build(random *rand.Rand) (trafficCluster, error) {
 
 	in := plannerInput{topics: map[string]placement.Topic{}, brokers: rackedBrokers(c.brokers, 3), options: placement.DefaultOptions()}
 	in.options.NegligibleBytes, in.options.EqualLeaders, in.options.AvoidWithoutRack = 1<<20, true, true
-	cluster := trafficCluster{plannerInput: in, stored: map[string][]float64{}}
+	cluster := trafficCluster{plannerInput: in, stored: map[string][]float64{}, damped: map[string][]float64{}}
 
-	now, peakHoursAgo := time.Unix(1e9, 0), 24*random.Float64()
+	peakHoursAgo := 24 * random.Float64()
 	for range c.topics {
 		name, deviations := fmt.Sprint("topic-", random.Int64()), random.NormFloat64()
 		rank := int(4 + 1.3*deviations + random.NormFloat64())
@@ -112,12 +112,22 @@ func (c trafficCase) build(random *rand.Rand) (trafficCluster, error) {
 			if c.hasLargeSegments {
 				minutes += oldestSegmentMinutes(random, rate)
 			}
-			l := traffic.log(rate, minutes, now)
-			logs, topic.Sizes = append(logs, l), append(topic.Sizes, l.Bytes)
+			logs = append(logs, traffic.log(rate, minutes, trafficTime))
 		}
-		in.topics[name], cluster.stored[name] = topic, history.Rates(logs, now)
+		cluster.add(name, topic, logs)
 	}
 	return cluster, nil
+}
+
+// trafficTime is when the logs are read.
+var trafficTime = time.Unix(1e9, 0)
+
+// add gives the cluster a topic with the sizes and the history of its logs.
+func (c trafficCluster) add(name string, topic placement.Topic, logs []history.Log) {
+	for _, l := range logs {
+		topic.Sizes = append(topic.Sizes, l.Bytes)
+	}
+	c.topics[name], c.stored[name], c.damped[name] = topic, history.Rates(logs, trafficTime), history.DampedRates(logs, trafficTime)
 }
 
 // rateSource says which rates the planner gets.
@@ -127,17 +137,22 @@ const (
 	noRates     rateSource = "none"
 	exactRates  rateSource = "exact"
 	storedRates rateSource = "history"
+	dampedRates rateSource = "damped"
 )
+
+// read returns the topics with the rates of a source.
+func (c trafficCluster) read(source rateSource) map[string]placement.Topic {
+	read := make(map[string]placement.Topic, len(c.topics))
+	for name, topic := range c.topics {
+		topic.Rates = map[rateSource][]float64{exactRates: topic.Rates, storedRates: c.stored[name], dampedRates: c.damped[name]}[source]
+		read[name] = topic
+	}
+	return read
+}
 
 // balanced returns the topics after a balance, with their true rates.
 func (c trafficCluster) balanced(source rateSource) (map[string]placement.Topic, error) {
-	read := make(map[string]placement.Topic, len(c.topics))
-	for name, topic := range c.topics {
-		topic.Rates = map[rateSource][]float64{exactRates: topic.Rates, storedRates: c.stored[name]}[source]
-		read[name] = topic
-	}
-
-	next, err := placement.RebalanceCluster(read, c.brokers, c.options)
+	next, err := placement.RebalanceCluster(c.read(source), c.brokers, c.options)
 	return reassigned(c.topics, next), err
 }
 
@@ -212,14 +227,14 @@ func trafficOf(topics map[string]placement.Topic) (in, leaderIn perBroker) {
 
 // trafficTable returns the table of README.md in this directory.
 func trafficTable(figures []trafficFigure) string {
-	percent := func(numbers []float64) string {
-		return fmt.Sprintf("%.1f / %.1f %%", 100*medianOf(numbers), 100*slices.Max(numbers))
-	}
-
 	var rows []string
 	for _, f := range figures {
 		rows = append(rows, fmt.Sprintf("%s | %s | %s | %s | %.1f | %s | %.2f",
-			f.Case, f.Rates, percent(f.In), percent(f.LeaderIn), 100*slices.Max(f.Loss), percent(f.Bytes), slices.Max(f.Copied)))
+			f.Case, f.Rates, medianAndWorst(f.In), medianAndWorst(f.LeaderIn), 100*slices.Max(f.Loss), medianAndWorst(f.Bytes), slices.Max(f.Copied)))
 	}
 	return markdownTable("cluster | rates | bytes in | bytes in as leader | worst loss | bytes on disk | copied / plan", rows)
+}
+
+func medianAndWorst(fractions []float64) string {
+	return fmt.Sprintf("%.1f / %.1f %%", 100*medianOf(fractions), 100*slices.Max(fractions))
 }
