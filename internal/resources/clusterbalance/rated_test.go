@@ -65,7 +65,7 @@ func TestTriggerEvensOutTheLeaders(t *testing.T) {
 	c.expectHot(t, 2, 2, 2)
 
 	said := a.rating.report(first, decided(t, c.read(a.goal), a.goal), nil)
-	const want = `Each broker leads these write rates, as a mean of up to 24 hours:
+	const want = `Each broker leads these write rates. They are means of up to 24 hours.
 
   broker     before      after
        1  6.0 KiB/s  2.0 KiB/s

@@ -88,7 +88,7 @@ func (r rating) report(first, last *work, elected kafkaapi.TopicPartitions) diag
 		rows = append(rows, fmt.Sprintf("%d\t%s\t%s", b.id, rateText(before[b.id].AsLeader), rateText(after[b.id])))
 	}
 
-	paragraphs := []string{"Each broker leads these write rates, as a mean of up to 24 hours:", aligned(rows)}
+	paragraphs := []string{"Each broker leads these write rates. They are means of up to 24 hours.", aligned(rows)}
 	paragraphs = slices.Concat(paragraphs, r.dominant(last, after, busiest), r.gaps())
 	return diag.NewWarningDiagnostic(reportSummary, strings.Join(paragraphs, "\n\n"))
 }
