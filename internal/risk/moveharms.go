@@ -46,7 +46,10 @@ func (m Moved) KeepsLess() []Finding {
 	if len(loss.causes) == 0 {
 		return nil
 	}
-	return []Finding{Note("New leader deletes records earlier", fmt.Sprintf("For topic %q, %s", m.Topic, loss.Causes()))}
+
+	note := Note("New leader deletes records earlier", fmt.Sprintf("For topic %q, %s", m.Topic, loss.Causes()))
+	note.Object = m.Topic
+	return []Finding{note}
 }
 
 // RecordLimits returns the limits that are lower at a new first replica.

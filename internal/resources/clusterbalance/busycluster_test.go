@@ -87,6 +87,9 @@ func (c *busyCluster) History(ctx context.Context, topics []kafkaapi.TopicDescri
 		span := cmp.Or(t.span, history.Period)
 		for _, p := range described.Partitions {
 			bytes, first := int64(t.rates[p.Partition]*span.Seconds()), history.Stamp{Time: time.Now().Add(-span)}
+			if t.span == 0 {
+				first.Time = first.Time.Add(-time.Minute) // so that the time of the reading changes no rate
+			}
 			if p.Leader < 0 {
 				all[i].Err = kafkaapi.ErrNoLeader
 				continue

@@ -5,7 +5,6 @@ package clusterbalance
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -54,8 +53,10 @@ func (a *applying) ratedWork(ctx context.Context, plain *work) (rated *work, why
 	switch {
 	case plain.isUnwell:
 		return nil, plain.unwellReason()
-	case plain.options.Scope != placement.Everything:
+	case plain.goal.Scope != placement.Everything:
 		return nil, limitReason
+	case plain.options.Scope != placement.Everything:
+		return nil, diskReason
 	}
 
 	limited, cancel := context.WithTimeout(ctx, ratesTimeout)
@@ -66,8 +67,8 @@ func (a *applying) ratedWork(ctx context.Context, plain *work) (rated *work, why
 
 	// Copies need some choice, and the known rates are a better one than none. Other leaders need all rates.
 	switch read, hasCopies := a.rating.traffic, plain.bytesToCopy() > 0; {
-	case read.err != nil && (read.isIdle || !hasCopies):
-		return nil, lookupReason(read.err)
+	case read.failure != "" && (read.isIdle || !hasCopies):
+		return nil, read.failure
 	case read.isIdle:
 		return nil, idleReason
 	case hasCopies:
@@ -92,10 +93,12 @@ func (a *applying) ratedCopies(plain *work) (rated *work, whyNot string) {
 	g.traffic = a.rating.traffic.rates
 
 	rated, err := decide(plain.cluster, g, plain.rates)
-	if err != nil || rated.hasDropped || rated.bytesToCopy() == 0 {
-		return nil, limitReason
-	}
-	if rated.bytesToCopy() > min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied || a.run.CheckDisks(rated.diskCopies()).HasError() {
+	switch {
+	case err != nil:
+		return nil, impossible(err).Detail()
+	case rated.hasDropped || a.run.CheckDisks(rated.diskCopies()).HasError():
+		return nil, diskReason
+	case rated.bytesToCopy() == 0 || rated.bytesToCopy() > min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied:
 		return nil, limitReason
 	}
 	return rated, ""
@@ -106,7 +109,7 @@ func (a *applying) ratedCopies(plain *work) (rated *work, whyNot string) {
 func (a *applying) ratedOrder(ctx context.Context, plain *work) (rated *work, whyNot string) {
 	fixed, read := a.fixedTopics(ctx, plain), a.rating.traffic
 	if err := ctx.Err(); err != nil {
-		return nil, lookupReason(err)
+		return nil, lookupReason("the configs of the topics", err)
 	}
 	a.rating.fixed = fixed
 
@@ -117,10 +120,7 @@ func (a *applying) ratedOrder(ctx context.Context, plain *work) (rated *work, wh
 	}
 
 	rated = new(*plain)
-	rated.moves, rated.holds, rated.plain = plain.changesOf(lists), maps.Clone(plain.holds), plain
-	rated.dropUnsafeMoves()
-	rated.demoteLeaders()
-
+	rated.moves, rated.plain = plain.changesOf(lists), plain
 	if rated.ledRates(read.damped).Unevenness > plain.ledRates(read.damped).Unevenness {
 		return nil, shortLogsReason(read.shortLogs())
 	}
@@ -168,9 +168,9 @@ func (a *applying) replaceMoves(ctx context.Context, plain, rated *work) (whyNot
 
 	switch findings, err := a.run.ApplyFacts().ReplaceMoves(ctx, other); {
 	case err != nil:
-		return lookupReason(err)
+		return lookupReason("the risk checks", err)
 	case len(findings) > 0:
-		return riskReason(findings)
+		return riskReason(topics, findings)
 	}
 	return ""
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -149,7 +150,7 @@ func TestReasonsToKeepThePlainWork(t *testing.T) {
 		},
 		"a risk that was not checked": {
 			func(t *testing.T, _ *busyCluster, a *applying) { withoutChecks(t, a) },
-			[]string{"1 risk", "did not check", `"hot-`, "add the topic to keep"},
+			[]string{"could harm a topic", "did not check", `"hot-`, "add each such topic to keep"},
 		},
 		"a limit of the apply": {
 			func(_ *testing.T, _ *busyCluster, a *applying) { a.goal.Scope = placement.DemoteOnly },
@@ -268,7 +269,55 @@ func TestReportNamesAPartitionAboveItsShare(t *testing.T) {
 
 	a := c.triggered(defaults())
 	c.apply(t, a)
-	c.expectReport(t, a, "Partition hot-00-0 alone gets 10 KiB/s", "is 5.0 KiB/s", "more partitions")
+	c.expectReport(t, a, "its share of 5.0 KiB/s", "hot-00-0. That alone gets 10 KiB/s", "more partitions")
+}
+
+func TestReportSaysWhatKeepsABrokerHot(t *testing.T) {
+	for want, change := range map[string]func(*busyCluster, *goal){
+		"Its topic matches keep":    func(_ *busyCluster, g *goal) { g.keep = []string{"hot-*"} },
+		placement.ByCordon.String(): func(_ *busyCluster, g *goal) { g.Cordoned = []int32{3} },
+		"It needs a replica in sync": func(c *busyCluster, _ *goal) {
+			for _, topic := range c.topics {
+				topic.lists[0] = topic.lists[0][:1]
+			}
+		},
+	} {
+		c, g := hotBroker(), defaults()
+		change(c, &g)
+
+		a := c.triggered(g)
+		c.apply(t, a)
+		c.expectReport(t, a, "Broker 1 stays above its share", "hot-00-0. "+want)
+	}
+}
+
+func TestReasonNamesEachTopicWithARisk(t *testing.T) {
+	c := hotBroker().read(defaults())
+	findings := []risk.Finding{risk.Harm(risk.DataLoss, "hot-01", "Summary", "Detail"), risk.Harm(risk.Outage, "hot-04", "", "")}
+
+	if said := riskReason(c.topics, findings); !strings.Contains(said, `the topics "hot-01", "hot-04".`) || !strings.Contains(said, "Summary\nDetail") {
+		t.Error(said)
+	}
+}
+
+func TestRatesChooseOnlyReplicasInSync(t *testing.T) {
+	c := hotBroker()
+	c.lagging = []int32{3}
+
+	_, chosen := c.choose(t, c.triggered(defaults()))
+	c.take(chosen)
+	c.expectHot(t, 3, 3, 0)
+}
+
+func TestRatedCopiesMustFitOnTheDisks(t *testing.T) {
+	c := growing()
+	c.volumes[2], c.volumes[3] = 5, 5
+
+	a := c.triggered(emptying(1))
+	if plain, chosen := c.choose(t, a); chosen != plain {
+		t.Errorf("The apply copies %d bytes", chosen.bytesToCopy())
+	}
+	c.expectReport(t, a, "The disks have too little room")
 }
 
 func TestDemotionWaitsTenSecondsForTheRatesAtMost(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -25,13 +26,14 @@ const (
 	triggerText = "For a new write_rate_trigger, the apply evens out the write rates of the leaders, and no replica is copied " +
 		"for that. A plan reads no rates, so it does not show these leaders."
 
-	limitReason = "A limit of this apply or the free disk space has left no room for them. " +
-		"Apply until the plan is empty, and free disk space if the plan asks for it."
+	limitReason = "A limit of this apply does not allow the moves that they need. Apply until the plan is empty."
+	diskReason  = "The disks have too little room for the copies that they need. Apply until the plan is empty, " +
+		"because other leaders alone need no disk space."
 	idleReason = "The logs show no traffic in the last 24 hours. Wait until producers have written records."
 
 	fixedByMove  = "a reassignment is in progress. Wait until it has ended."
 	fixedByTiers = "a new leader can delete records of a tiered topic with a retention.bytes. " +
-		`To choose these leaders yourself, follow the guide "Tiered storage".`
+		"To choose these leaders yourself, add the topic to keep, and declare its assignment."
 )
 
 func fixedByConfigs(err error) string { return "the provider cannot read the configs. " + explain(err) }
@@ -45,23 +47,40 @@ func (w *work) unwellReason() string {
 	return fmt.Sprintf("Broker %d %s. Bring it back, or add it to brokers_to_empty if it is gone for good.", id, w.brokers[id].trouble)
 }
 
-func lookupReason(err error) string {
+// lookupReason returns the reason for a failed lookup. subject completes "A lookup has failed for".
+func lookupReason(subject string, err error) string {
+	const remedy = "Check the logs of the brokers."
+
+	text := diagnostics.Explain(err, remedy)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Sprintf("A lookup has failed, because the brokers did not answer all requests within %s. "+
-			"Check the logs of the brokers for one that is slow or hangs.", ratesTimeout)
+		text = fmt.Sprintf("it did not end within %s. %s", ratesTimeout, remedy)
 	}
-	return "A lookup has failed: " + diagnostics.Explain(err, "Check the logs of the brokers.")
+	return fmt.Sprintf("A lookup has failed for %s: %s", subject, text)
 }
 
 func shortLogsReason(topics []string) string {
 	return fmt.Sprintf("The logs of %s are too short to tell steady traffic from a burst, and for a burst the result would be less even. "+
-		"Wait until they cover six hours, or until the retention has deleted the burst.", display.TopicList(topics))
+		"After a burst, wait until the retention has deleted it. For steady traffic, wait until the logs cover six hours, "+
+		"and raise a shorter retention for that.", display.TopicList(topics))
 }
 
-// riskReason quotes the first finding. It has no line "Risk:", because the apply has not taken the risk.
-func riskReason(findings []risk.Finding) string {
-	return fmt.Sprintf("The changes for them would have had %s. This is the first one:\n\n%s\n%s\n\n"+
-		"Remove its cause, or add the topic to keep.", display.Count(len(findings), "risk"), findings[0].Summary, findings[0].Detail)
+// riskReason names the changed topics that have a finding, and quotes the first one. It has no line "Risk:", because the
+// apply has not taken the risk.
+func riskReason(changed []*topic, findings []risk.Finding) string {
+	var names []string
+	for _, t := range changed {
+		if slices.ContainsFunc(findings, func(f risk.Finding) bool { return f.Object == t.Name }) {
+			names = append(names, t.Name)
+		}
+	}
+
+	subject := "a topic" // some findings name it only in their text
+	if len(names) > 0 {
+		subject = display.TopicList(names)
+	}
+	return fmt.Sprintf("The moves that they need could harm %s. A check of these moves says:\n\n%s\n%s\n\n"+
+		"To even out the other topics, add each such topic to keep. It then takes no part in a demotion either.",
+		subject, findings[0].Summary, findings[0].Detail)
 }
 
 // report returns the warning of a successful apply with a new trigger. first and last are its readings, and elected are the
@@ -89,12 +108,12 @@ func (r rating) report(first, last *work, elected kafkaapi.TopicPartitions) diag
 	}
 
 	paragraphs := []string{"Each broker leads these write rates. They are means of up to 24 hours.", aligned(rows)}
-	paragraphs = slices.Concat(paragraphs, r.dominant(last, after, busiest), r.gaps())
+	paragraphs = slices.Concat(paragraphs, r.aboveShare(last, after, busiest), r.gaps())
 	return diag.NewWarningDiagnostic(reportSummary, strings.Join(paragraphs, "\n\n"))
 }
 
-// dominant names each partition that alone is above the share of its leader. led and busiest are by broker.
-func (r rating) dominant(w *work, led map[int32]float64, busiest map[int32]*partition) (texts []string) {
+// aboveShare names the busiest partition of each broker that it keeps above its share. led and busiest are by broker.
+func (r rating) aboveShare(w *work, led map[int32]float64, busiest map[int32]*partition) (texts []string) {
 	const noise = 1.02 // measured rates are off by more than that
 
 	shares, total := w.ledRates(nil).Shares, 0.0
@@ -103,9 +122,21 @@ func (r rating) dominant(w *work, led map[int32]float64, busiest map[int32]*part
 	}
 
 	for _, id := range slices.Sorted(maps.Keys(shares)) {
-		if p, share := busiest[id], shares[id]*total; p != nil && r.traffic.rates[p.id()] > noise*share {
-			texts = append(texts, fmt.Sprintf("Partition %s alone gets %s, and the share of broker %d is %s. "+
-				"To relieve the broker, spread these records over more partitions.", p, rateText(r.traffic.rates[p.id()]), id, rateText(share)))
+		p, share := busiest[id], shares[id]*total
+		if led[id] <= noise*share {
+			continue
+		}
+
+		stays := fmt.Sprintf("Broker %d stays above its share of %s, and its busiest partition is %s. ", id, rateText(share), p)
+		switch rate := r.traffic.rates[p.id()]; {
+		case rate > noise*share:
+			texts = append(texts, stays+fmt.Sprintf("That alone gets %s, so spread its records over more partitions.", rateText(rate)))
+		case p.topic.isKept:
+			texts = append(texts, stays+"Its topic matches keep, so declare another leader in the assignment of that topic.")
+		case w.isCordoned(p.target):
+			texts = append(texts, stays+placement.ByCordon.String())
+		case !slices.ContainsFunc(p.target, func(other int32) bool { return other != id && w.mayLead(p, other) }):
+			texts = append(texts, stays+"It needs a replica in sync on another broker that may lead.")
 		}
 	}
 	return texts
@@ -113,8 +144,8 @@ func (r rating) dominant(w *work, led map[int32]float64, busiest map[int32]*part
 
 // gaps names the rates that are missing, and the topics that rates have not changed.
 func (r rating) gaps() (texts []string) {
-	if r.traffic.err != nil {
-		texts = append(texts, "Some rates are missing. "+lookupReason(r.traffic.err))
+	if r.traffic.failure != "" {
+		texts = append(texts, "Some rates are missing. "+r.traffic.failure)
 	}
 
 	byReason := map[string][]string{}

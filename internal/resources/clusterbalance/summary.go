@@ -148,6 +148,9 @@ func (w *work) steps(c conditions) string {
 	if c.isTriggered {
 		sentences = append(sentences, triggerText)
 	}
+	if c.isTriggered && w.isUnwell {
+		sentences = append(sentences, "While a broker is not well, the apply cannot do that, and still uses the value up.")
+	}
 	return strings.Join(sentences, " ")
 }
 

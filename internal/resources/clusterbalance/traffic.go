@@ -3,6 +3,7 @@
 package clusterbalance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,8 +22,8 @@ type traffic struct {
 	// rates are those of history.Rates, and damped those of history.DampedRates.
 	rates, damped overview.Traffic
 	isIdle        bool
-	// err is the first lookup that has failed. The rates of its partitions are missing.
-	err error
+	// failure describes the first lookup that has failed. The rates of its partitions are missing.
+	failure string
 }
 
 // readTraffic returns the rates that it can read before the context ends.
@@ -38,9 +39,7 @@ func readTraffic(ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescri
 		// Another resource of the apply may have just deleted the topic.
 		if found.Err != nil && !errors.Is(found.Err, kafkaapi.ErrUnknownTopic) {
 			tflog.Warn(ctx, "write rates are unknown", map[string]any{"topic": topics[t].Name, "error": found.Err.Error()})
-			if read.err == nil {
-				read.err = fmt.Errorf("topic %q: %w", topics[t].Name, found.Err)
-			}
+			read.failure = cmp.Or(read.failure, lookupReason(fmt.Sprintf("topic %q", topics[t].Name), found.Err))
 		}
 
 		damped := history.DampedRates(found.Logs, now)

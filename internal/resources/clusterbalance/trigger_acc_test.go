@@ -156,7 +156,7 @@ func keepHarmfulLeaders(h harness) {
 	h.ChangeConfigs(acctest.Broker(3), acctest.Change{"log.retention.ms": "3600000"})
 	accepting := h.Accepting("data_loss:" + h.prefix + "hot-*")
 
-	accepting.Apply(r, three.With(trigger, "1")).Warning(h.t, report).Expect(h.t, h.prefix+"hot-", "broker 3", "add the topic to keep")
+	accepting.Apply(r, three.With(trigger, "1")).Warning(h.t, report).Expect(h.t, h.prefix+"hot-", "broker 3", "to keep")
 	accepting.Apply(r, three.With("demoted", []int32{2}))
 	h.expectHotLeaders(allOnBroker1)
 	h.expectSpread(nil, counts{1: 9, 3: 9})

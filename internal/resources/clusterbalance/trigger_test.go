@@ -52,6 +52,10 @@ func TestPlanAnnouncesTheTrigger(t *testing.T) {
 	expectSays(t, quiet, conditions{isTriggered: true}, "No replica is copied. For a new write_rate_trigger", announcement)
 	expectSays(t, copying, conditions{isTriggered: true}, "Apply copies", announcement)
 
+	unwell := hotBroker()
+	unwell.down = []int32{3}
+	expectSays(t, decided(t, unwell.read(defaults()), defaults()), conditions{isTriggered: true}, "cannot do that, and still uses the value up")
+
 	// Users take "No replica is copied" for a promise about the whole apply.
 	if said := copying.summary(conditions{isTriggered: true}).Detail(); strings.Contains(said, "No replica is copied") {
 		t.Error(said)
