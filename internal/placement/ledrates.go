@@ -5,11 +5,13 @@ package placement
 import "slices"
 
 // LeadersByRates returns the lists of all topics in an order that evens out the rates of the leaders. No
-// replica moves, and the topics for which isFixed is true stay as they are.
+// replica moves, and a healthy one becomes the first only if mayLead allows it.
 //
 // The lists change only if that makes them more even and leaves [RebalanceCluster] no leader to change.
 // The errors are those of that function.
-func LeadersByRates(topics map[string]Topic, brokers []Broker, options Options, isFixed func(topic string) bool) (map[string]Assignment, error) {
+func LeadersByRates(
+	topics map[string]Topic, brokers []Broker, options Options, mayLead func(topic string, partition int, broker int32) bool,
+) (map[string]Assignment, error) {
 	r, best, err := newRebalancer(topics, brokers, options)
 	if err != nil {
 		return nil, err
@@ -18,7 +20,9 @@ func LeadersByRates(topics map[string]Topic, brokers []Broker, options Options, 
 	limited := *r
 	limited.list = slices.Clone(r.list)
 	for i, p := range limited.list {
-		limited.list[i].keep = p.keep || isFixed(r.names[p.topic])
+		limited.list[i].unhealthy = slices.DeleteFunc(r.idsAt(best[i]), func(id int32) bool {
+			return !slices.Contains(p.unhealthy, id) && mayLead(r.names[p.topic], p.number, id)
+		})
 	}
 
 	// One pass is usually enough. The others make the changes that a second call would make.

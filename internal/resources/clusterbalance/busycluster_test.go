@@ -22,6 +22,8 @@ type busyCluster struct {
 	// described has the brokers.
 	described
 	topics []*busyTopic
+	// kept has the fraction of each log that a broker has, if that is not all.
+	kept map[int32]float64
 	// hangs: no lookup gets an answer.
 	hangs bool
 }
@@ -65,7 +67,7 @@ func (c *busyCluster) read(g goal) *cluster {
 		for _, b := range r.LogDirs {
 			for p, list := range t.lists {
 				if slices.Contains(list, b.Broker) && b.Err == nil {
-					b.Dirs[0].Sizes = kafkaapi.SetPartition(b.Dirs[0].Sizes, t.name, int32(p), t.sizes[p])
+					b.Dirs[0].Sizes = kafkaapi.SetPartition(b.Dirs[0].Sizes, t.name, int32(p), int64(float64(t.sizes[p])*cmp.Or(c.kept[b.Broker], 1)))
 				}
 			}
 		}

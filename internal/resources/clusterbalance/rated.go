@@ -113,8 +113,15 @@ func (a *applying) ratedOrder(ctx context.Context, plain *work) (rated *work, wh
 	}
 	a.rating.fixed = fixed
 
-	isFixed := func(topic string) bool { return fixed[topic] != "" }
-	lists, err := placement.LeadersByRates(plain.plannerTopics(plain.next, read.rates), plain.listedBrokers(), plain.options, isFixed)
+	partitions := map[string][]*partition{}
+	for _, t := range plain.topics {
+		partitions[t.Name] = t.partitions
+	}
+	mayLead := func(topic string, i int, id int32) bool {
+		return fixed[topic] == "" && !plain.mayLackRecords(partitions[topic][i], id)
+	}
+
+	lists, err := placement.LeadersByRates(plain.plannerTopics(plain.next, read.rates), plain.listedBrokers(), plain.options, mayLead)
 	if err != nil {
 		return nil, impossible(err).Detail()
 	}
@@ -125,6 +132,14 @@ func (a *applying) ratedOrder(ctx context.Context, plain *work) (rated *work, wh
 		return nil, shortLogsReason(read.shortLogs())
 	}
 	return rated, ""
+}
+
+// mayLackRecords reports whether a broker's replica is clearly smaller than that of the leader. A follower that has had a
+// shorter retention is in sync, and no config shows it. As a leader, it would delete the records of the others.
+func (c *cluster) mayLackRecords(p *partition, id int32) bool {
+	const least = 0.95 // brokers report their sizes at different moments
+
+	return float64(c.brokers[id].sizeOf(p.topic.Name, p.Partition)) < least*float64(c.brokers[p.Leader].sizeOf(p.topic.Name, p.Partition))
 }
 
 // fixedTopics returns the reason for each topic in which another leader can do a harm that no check would find.

@@ -309,6 +309,20 @@ func TestRatesChooseOnlyReplicasInSync(t *testing.T) {
 	c.expectHot(t, 3, 3, 0)
 }
 
+// Broker 3 has had a shorter retention. No config shows that any more, and its replicas are in sync.
+func TestRatesChooseNoFollowerThatLacksRecords(t *testing.T) {
+	for kept, want := range map[float64][]int{0.01: {6, 0, 0}, 0.9: {6, 0, 0}, 0.99: {3, 0, 3}, 2: {3, 0, 3}} {
+		c := hotBroker()
+		c.kept = map[int32]float64{3: kept}
+
+		a := c.triggered(demoting(2))
+		c.apply(t, a)
+		if c.expectHot(t, want...); want[2] == 0 {
+			c.expectReport(t, a, "Broker 1 stays above its share", "not smaller than")
+		}
+	}
+}
+
 func TestRatedCopiesMustFitOnTheDisks(t *testing.T) {
 	c := growing()
 	c.volumes[2], c.volumes[3] = 5, 5

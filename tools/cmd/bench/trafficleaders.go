@@ -88,7 +88,7 @@ func (c trafficCluster) applied(source rateSource, demoted ...int32) (after traf
 	}
 
 	start, rated := ownCPU(), c
-	next, err := placement.LeadersByRates(c.read(source), c.brokers, c.options, func(string) bool { return false })
+	next, err := placement.LeadersByRates(c.read(source), c.brokers, c.options, func(string, int, int32) bool { return true })
 	rated.topics = reassigned(c.topics, next)
 	was, wasErr := placement.LedRatesOf(c.read(judged), c.brokers, c.options)
 	is, isErr := placement.LedRatesOf(rated.read(judged), c.brokers, c.options)
