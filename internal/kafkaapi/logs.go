@@ -67,9 +67,34 @@ func (r *LogReader) Read(ctx context.Context, topics []string, only ...int32) []
 }
 
 // History returns the logs of the topics with their first records of the last history.Period, in the same order. When
-// the context ends, it returns those that it has read. It does not ask again if a leader has changed.
+// the context ends, it returns those that it has read. It asks again for a topic while one of its leaders has just changed.
 func (c *Client) History(ctx context.Context, topics []TopicDescription) []TopicLogs {
-	return c.NewLeaders(0).readLogs(ctx, topics, sameTime(topics, time.Now().Add(-history.Period).UnixMilli()))
+	leaders, since := c.NewLeaders(0), sameTime(topics, time.Now().Add(-history.Period).UnixMilli())
+	all := leaders.readLogs(ctx, topics, since)
+
+	c.repeat(ctx, func() (again bool) {
+		var failed []int
+		var selected []selection
+		for i, topic := range topics {
+			if isNewLeader(all[i].Err) {
+				only := convert(topic.Partitions, func(p PartitionDescription) int32 { return p.Partition })
+				failed, selected = append(failed, i), append(selected, selection{topic: topic.Name, only: only})
+			}
+		}
+		if len(failed) == 0 || ctx.Err() != nil {
+			return false
+		}
+
+		described := c.describeSelected(ctx, selected)
+		for i, found := range leaders.readLogs(ctx, described, since) {
+			if ctx.Err() == nil {
+				all[failed[i]] = found
+			}
+			again = again || len(described[i].Partitions) > 0 && isNewLeader(found.Err)
+		}
+		return again
+	})
+	return all
 }
 
 // readLogs asks each leader on its own, so that one which hangs does not hold up the others. since has a timestamp for

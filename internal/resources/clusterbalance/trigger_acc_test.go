@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -121,6 +122,24 @@ func TestMaintenanceFollowsTheWriteRates(t *testing.T) {
 	h.ApplyPlan(h.Plan(r, values{})).None(t)
 	h.expectHotLeaders(evenlyLed)
 	h.expectNoDrift(r)
+}
+
+// A new leader rejects lookups until its high watermark has caught up, as after the apply before in a rolling maintenance.
+func TestRatesWaitForANewLeader(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, testbed.Shared(t))
+	h.withHotBroker()
+
+	var lookups atomic.Int32
+	defer h.onLookup(func() testbed.Verdict {
+		if lookups.Add(1) > 12 { // each of three brokers gets at most four in one reading
+			return testbed.Forward()
+		}
+		return testbed.EditAnswer(func(r kmsg.Response) { testbed.SetCode(r, 2, kerr.OffsetNotAvailable.Code, "") })
+	})()
+
+	h.Apply(h.Resource(typeName), values{trigger: "1"}).Warning(t, report).Expect(t, "Each broker leads")
+	h.expectHotLeaders(evenlyLed)
 }
 
 // The plan does not know the value, has no refresh, and is saved.
