@@ -318,7 +318,7 @@ func TestRatesChooseNoFollowerThatLacksRecords(t *testing.T) {
 		a := c.triggered(demoting(2))
 		c.apply(t, a)
 		if c.expectHot(t, want...); want[2] == 0 {
-			c.expectReport(t, a, "Broker 1 stays above its share", "not smaller than")
+			c.expectReport(t, a, "Broker 1 stays above its share", "smaller on broker 3", "in five minutes")
 		}
 	}
 }

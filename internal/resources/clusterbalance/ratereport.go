@@ -128,7 +128,7 @@ func (r rating) aboveShare(w *work, led map[int32]float64, busiest map[int32]*pa
 		}
 
 		stays := fmt.Sprintf("Broker %d stays above its share of %s, and its busiest partition is %s. ", id, rateText(share), p)
-		mayTakeOver := func(other int32) bool { return other != id && w.mayLead(p, other) && !w.mayLackRecords(p, other) }
+		others := slices.DeleteFunc(slices.Clone(p.target), func(other int32) bool { return other == id || !w.mayLead(p, other) })
 		switch rate := r.traffic.rates[p.id()]; {
 		case rate > noise*share:
 			texts = append(texts, stays+fmt.Sprintf("That alone gets %s, so spread its records over more partitions.", rateText(rate)))
@@ -136,8 +136,12 @@ func (r rating) aboveShare(w *work, led map[int32]float64, busiest map[int32]*pa
 			texts = append(texts, stays+"Its topic matches keep, so declare another leader in the assignment of that topic.")
 		case w.isCordoned(p.target):
 			texts = append(texts, stays+placement.ByCordon.String())
-		case !slices.ContainsFunc(p.target, mayTakeOver):
-			texts = append(texts, stays+"It needs a replica in sync on another broker that may lead, and that is not smaller than the leader's.")
+		case len(others) == 0:
+			texts = append(texts, stays+"It needs a replica in sync on another broker that may lead.")
+		case !slices.ContainsFunc(others, func(other int32) bool { return !w.mayLackRecords(p, other) }):
+			texts = append(texts, stays+fmt.Sprintf("Its log is smaller on %s than on the leader, so records may be missing there. "+
+				"Set a new write_rate_trigger in five minutes, because brokers delete old records at different times. "+
+				`If the log stays smaller, follow the guide "Copy a follower again".`, brokerList(others)))
 		}
 	}
 	return texts
