@@ -12,8 +12,9 @@ type Topic struct {
 	// unknown.
 	Sizes []int64
 	// Rates are the bytes per second that are written to each partition. A rate that is negative or
-	// missing is unknown, and counts as the mean of the topic. Rates never cause a change. If the
-	// sizes do, and the scope is [Everything], rates choose among the moves and leaders.
+	// missing is unknown, and counts as the mean of the topic. In [RebalanceCluster], rates never
+	// cause a change. If the sizes do, and the scope is [Everything], rates choose among the moves
+	// and leaders.
 	Rates []float64
 	// Keep makes the topic count as load without changing it, even on brokers that are not listed.
 	Keep bool
