@@ -170,14 +170,3 @@ func (r *Run) Begin(ctx context.Context, key Key) (end func(), err error) {
 		return nil, fmt.Errorf("waiting for another resource that writes to %s: %w", key, ctx.Err())
 	}
 }
-
-// TryBegin is Begin without the wait. It returns nil if another resource of the run writes to the object.
-func (r *Run) TryBegin(key Key) (end func()) {
-	writing := r.Managed(key).writing
-	select {
-	case writing <- struct{}{}:
-		return func() { <-writing }
-	default:
-		return nil
-	}
-}

@@ -68,7 +68,7 @@ func (a *applying) balance(ctx context.Context) {
 	}
 
 	if w != nil && len(w.cancellations) > 0 {
-		if a.runJobs(ctx, w.cancelJobs(), nil); a.diags.HasError() {
+		if a.runJobs(ctx, w.cancelJobs()); a.diags.HasError() {
 			return
 		}
 		w = a.decide(ctx)
@@ -206,7 +206,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 		return
 	}
 
-	results := a.runJobs(ctx, w.jobs(), w.onlyRated())
+	results := a.runJobs(ctx, w.jobs())
 	results.addRunning(a.moving)
 	a.rates = results.rates(a.rates, w.rates)
 
@@ -238,18 +238,18 @@ func (a *applying) await(ctx context.Context, jobs []reassign.Job) {
 
 // runJobs gives the jobs of all topics to the executor at once, and waits for them. It begins when no other resource
 // of the apply is changing the replicas of these topics. If one has changed them since the reading, the executor
-// rejects the moves, and the next round decides again. onlyRated is that of lockTopics.
-func (a *applying) runJobs(ctx context.Context, all []reassign.Job, onlyRated map[string]bool) (results outcomes) {
-	jobs, unlocks, err := a.lockTopics(ctx, all, onlyRated)
+// rejects the moves, and the next round decides again.
+func (a *applying) runJobs(ctx context.Context, jobs []reassign.Job) outcomes {
+	results := make(outcomes, len(jobs))
+	unlocks, err := a.lockTopics(ctx, jobs)
 	if err != nil {
-		for _, job := range all {
-			results = append(results, notStarted(job, err))
+		for i, job := range jobs {
+			results[i] = notStarted(job, err)
 		}
 		a.diags.Append(results.diagnostics()...)
 		return results
 	}
 
-	results = make(outcomes, len(jobs))
 	for i, job := range jobs {
 		jobs[i].OnInterruption, jobs[i].Creates, jobs[i].OnlyKnownRates = a.onInterruption, a.creates, a.hasSeenOthers
 		a.run.MarkRebalanced(job.Topic)
@@ -268,30 +268,19 @@ func (a *applying) runJobs(ctx context.Context, all []reassign.Job, onlyRated ma
 	return results
 }
 
-// lockTopics takes the lock of each job's topic, or none after an error. Other resources hold one at a time. Their copies
-// can take hours, so it leaves out the job of a topic in onlyRated instead of waiting.
-func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job, onlyRated map[string]bool) (locked []reassign.Job, unlocks []func(), err error) {
+// lockTopics takes the lock of each job's topic, or none after an error. Other resources hold one at a time.
+func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job) (unlocks []func(), err error) {
 	for _, job := range jobs {
-		var unlock func()
-		if key := runstate.AssignmentKey(job.Topic); onlyRated[job.Topic] {
-			unlock = a.run.TryBegin(key)
-		} else {
-			unlock, err = a.run.Begin(ctx, key)
-		}
-
-		switch {
-		case err != nil:
+		unlock, err := a.run.Begin(ctx, runstate.AssignmentKey(job.Topic))
+		if err != nil {
 			for _, unlock := range unlocks {
 				unlock()
 			}
-			return nil, nil, err
-		case unlock == nil:
-			a.rating.fixed[job.Topic] = fixedByMove
-		default:
-			locked, unlocks = append(locked, job), append(unlocks, unlock)
+			return nil, err
 		}
+		unlocks = append(unlocks, unlock)
 	}
-	return locked, unlocks, nil
+	return unlocks, nil
 }
 
 // elect makes the first replicas of partitions their leaders, and waits until all brokers show that.

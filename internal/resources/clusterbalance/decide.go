@@ -42,8 +42,6 @@ type work struct {
 	rates throttle.Rates
 	// shortfalls say which parts of the goal the moves do not reach, and why.
 	shortfalls []string
-	// plain is the work without rates, if this one only gives its lists another order.
-	plain *work
 }
 
 // decide returns the work that a goal needs. noted are the throttle rates that earlier applies have left. The error

@@ -16,7 +16,7 @@ import (
 )
 
 // ratesTimeout limits the reading of the rates, because lookups in tiered storage can be slow. Without copies, it also
-// covers the checks of the rated work, because a demotion can be urgent.
+// covers the checks of the rated work.
 const ratesTimeout = 10 * time.Second
 
 // rating says what the write rates have done in the rounds of an apply.
@@ -35,10 +35,10 @@ type rating struct {
 // isOwed reports whether the trigger still needs a round.
 func (r rating) isOwed() bool { return r.isTriggered && !r.isUsed && r.whyPlain == "" }
 
-// withRates returns the work of a round, whose plain work has passed its checks. A trigger alone lets the apply first
-// wait for its reassignments, because rates leave their topics alone.
+// withRates returns the work of a round, whose plain work has passed its checks. Only copies and a trigger use rates. A
+// trigger alone lets the apply first wait for its reassignments, because rates leave their topics alone.
 func (a *applying) withRates(ctx context.Context, plain *work) *work {
-	if len(plain.moves) == 0 && (!a.rating.isOwed() || slices.ContainsFunc(slices.Collect(plain.partitions), plain.awaits)) {
+	if plain.bytesToCopy() == 0 && (!a.rating.isOwed() || slices.ContainsFunc(slices.Collect(plain.partitions), plain.awaits)) {
 		return plain
 	}
 
@@ -127,7 +127,7 @@ func (a *applying) ratedOrder(ctx context.Context, plain *work) (rated *work, wh
 	}
 
 	rated = new(*plain)
-	rated.moves, rated.plain = plain.changesOf(lists), plain
+	rated.moves = plain.changesOf(lists)
 	if rated.ledRates(read.damped).Unevenness > plain.ledRates(read.damped).Unevenness {
 		return nil, shortLogsReason(read.shortLogs())
 	}
@@ -201,22 +201,6 @@ func (w *work) only(topics []*topic) *work {
 	c := *w.cluster
 	c.topics = topics
 	return &work{cluster: &c, moves: w.moves}
-}
-
-// onlyRated returns the topics that have a job only because of the order that the rates have chosen.
-func (w *work) onlyRated() map[string]bool {
-	if w.plain == nil {
-		return nil
-	}
-
-	topics := map[string]bool{}
-	for p := range w.moves {
-		topics[p.topic.Name] = true
-	}
-	for _, job := range w.plain.jobs() {
-		delete(topics, job.Topic)
-	}
-	return topics
 }
 
 // ledRates judges the leaders after the work. The planner has accepted the same brokers and options, so there is no error.

@@ -17,7 +17,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 func TestRatedCopiesNeedTheirChecks(t *testing.T) {
@@ -92,17 +91,19 @@ func TestReportCountsOnlyElectedLeaders(t *testing.T) {
 	}
 }
 
-func TestMaintenanceKeepsTheRatesEven(t *testing.T) {
-	c := hotBroker()
-	for id := range int32(3) {
-		c.apply(t, c.applying(demoting(id+1)))
-		want := []int{3, 3, 3}
-		want[id] = 0
-		c.expectHot(t, want...)
+// Rates would elect followers that the plan has not shown, and a follower can lack records.
+func TestDemotionReadsNoRates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, start := hotBroker(), time.Now()
+		c.hangs = true
 
-		c.apply(t, c.applying(defaults()))
-		c.expectHot(t, 2, 2, 2)
-	}
+		for _, g := range []goal{demoting(2), demoting(3), defaults()} {
+			plain, chosen := c.choose(t, c.applying(g))
+			if c.take(chosen); chosen != plain || len(plain.moves) == 0 || time.Since(start) > 0 {
+				t.Errorf("With %v demoted, the apply has read rates for %s, or has the moves %v", g.Demoted, time.Since(start), chosen.moves)
+			}
+		}
+	})
 }
 
 func TestTriggerFollowsTheGoal(t *testing.T) {
@@ -349,34 +350,6 @@ func TestDemotionWaitsTenSecondsForTheRatesAtMost(t *testing.T) {
 	})
 }
 
-func TestDemotionWaitsForNoTopicThatOnlyRatesChange(t *testing.T) {
-	c := hotBroker()
-	a := c.applying(demoting(2))
-	plain, rated := c.choose(t, a)
-	withoutChecks(t, a) // a lock needs a client
-
-	// The resource of each topic that the demotion does not need has begun a copy.
-	var want []string
-	for _, topic := range rated.topics {
-		if _, isNeeded := plain.moves[topic.partitions[0]]; isNeeded {
-			want = append(want, topic.Name)
-		} else {
-			a.run.TryBegin(runstate.AssignmentKey(topic.Name))
-		}
-	}
-
-	synctest.Test(t, func(t *testing.T) { // a wait would be a deadlock
-		jobs, _, err := a.lockTopics(t.Context(), rated.jobs(), rated.onlyRated())
-		var locked []string
-		for _, job := range jobs {
-			locked = append(locked, job.Topic)
-		}
-		if err != nil || !slices.Equal(locked, want) || len(locked) == len(rated.jobs()) {
-			t.Errorf("Of %d jobs, %v are locked, want %v: %v", len(rated.jobs()), locked, want, err)
-		}
-	})
-}
-
 // randomBusyCluster returns a cluster with skewed rates and a few topics that rates must leave alone, and its goal.
 func randomBusyCluster(random *rand.Rand) (*busyCluster, goal) {
 	brokers := 3 + random.IntN(5)
@@ -416,7 +389,7 @@ func TestRatedOrderOnRandomClusters(t *testing.T) {
 		a := c.triggered(g)
 		if seed%2 == 0 {
 			g.Demoted = []int32{1 + random.Int32N(3)}
-			a = c.applying(g)
+			a = c.triggered(g)
 		}
 		plain, rated := c.choose(t, a)
 		for p := range plain.partitions {

@@ -110,18 +110,15 @@ func TestTriggerRelievesAHotBroker(t *testing.T) {
 	}
 }
 
-func TestMaintenanceFollowsTheWriteRates(t *testing.T) {
+func TestDemotionLeavesTheBusyLeadersOfOtherBrokers(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, testbed.Shared(t))
 	h.withHotBroker()
 	r := h.Create(typeName, values{})
 
-	// Without rates, the hot partitions would stay where they are.
 	h.ApplyPlan(h.Plan(r, values{"demoted": []int32{2}})).None(t)
-	h.expectHotLeaders(counts{1: 3, 3: 3})
-	h.ApplyPlan(h.Plan(r, values{})).None(t)
-	h.expectHotLeaders(evenlyLed)
-	h.expectNoDrift(r)
+	h.expectSpread(nil, counts{1: 9, 3: 9})
+	h.expectHotLeaders(allOnBroker1)
 }
 
 // A new leader rejects lookups until its high watermark has caught up, as after the apply before in a rolling maintenance.
