@@ -21,12 +21,12 @@ func (l *layout) withEvenCounts(copied int64) *layout {
 }
 
 // spreadsEmptyPartitions reports whether a call has work, to which it can add moves that cost nothing.
-// A demotion does not count, because it must move no replica.
+// A demotion and its end do not count, because they must move no replica.
 func (r *rebalancer) spreadsEmptyPartitions(current, next Assignment) bool {
 	if r.options.NegligibleBytes <= 0 || r.options.Scope != Everything || r.hasBrokerDown() {
 		return false
 	}
-	return !sameBrokers(current, next) || r.demoted.size() == 0 && !next.Equal(current)
+	return !sameBrokers(current, next) || r.demoted.size() == 0 && !r.options.EndsDemotion && !next.Equal(current)
 }
 
 // withEmptyPartitionsSpread returns the goal with even numbers of replicas, as far as empty partitions

@@ -75,6 +75,9 @@ type Options struct {
 	// AvoidWithoutRack gives a live broker without a rack no new replica while others have racks. It
 	// keeps its replicas, and the racks of their partitions are not repaired.
 	AvoidWithoutRack bool
+	// EndsDemotion says that the call gives brokers their leaders back. As in a demotion, a change of
+	// the leaders is then no reason to move empty partitions.
+	EndsDemotion bool
 }
 
 // Scope says which kinds of changes [RebalanceCluster] makes.

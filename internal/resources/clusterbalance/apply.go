@@ -38,7 +38,7 @@ type applying struct {
 	onInterruption reassign.Interruption
 	bound          bound
 
-	// earlier has the rates and the reassignments that this or an earlier apply has left.
+	// earlier has the rates, the reassignments and the notes that this or an earlier apply has left.
 	earlier
 	// hasSeenOthers: another tool or resource has been moving a partition, so unknown rates may be its own.
 	hasSeenOthers bool
@@ -112,7 +112,7 @@ func (a *applying) balance(ctx context.Context) {
 // private returns the private state after the apply. On a quiet cluster, the next refresh finds the same, so a check for
 // drift shows none.
 func (a *applying) private() private {
-	return private{Throttle: a.rates, Moving: a.moving, Reviewed: a.reviewed}
+	return private{Throttle: a.rates, Moving: a.moving, Reviewed: a.reviewed, Demotion: a.demotion}
 }
 
 // decide reads the cluster and returns all its work, or nil after an error.
@@ -129,6 +129,7 @@ func (a *applying) decide(ctx context.Context) *work {
 		a.diags.Append(impossible(err))
 		return nil
 	}
+	a.demotion = w.presentNotes()
 	return w
 }
 
@@ -206,6 +207,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 		return
 	}
 
+	a.demotion = w.notesDuringMoves()
 	results := a.runJobs(ctx, w.jobs())
 	results.addRunning(a.moving)
 	a.rates = results.rates(a.rates, w.rates)
@@ -219,6 +221,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 	}
 
 	if !a.diags.HasError() {
+		a.demotion = w.notesAfterMoves()
 		a.await(ctx, w.waitJobs())
 	}
 }

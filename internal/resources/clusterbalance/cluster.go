@@ -33,6 +33,8 @@ type cluster struct {
 	completion placement.Completion
 	// elects: the cluster elects leaders on request.
 	elects bool
+	// demotion has the notes of earlier applies.
+	demotion demotion
 }
 
 type broker struct {

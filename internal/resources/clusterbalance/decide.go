@@ -25,6 +25,7 @@ type work struct {
 	isUnwell bool
 	// skipsOthers: a limit keeps the work from copying, so the apply waits for the reassignments of others only to demote.
 	skipsOthers bool
+	restore     restore
 
 	// moves has the new replicas of the partitions that change. holds has those that cannot move now.
 	moves map[*partition][]int32
@@ -79,6 +80,9 @@ func newWork(c *cluster, g goal, options placement.Options, noted throttle.Rates
 	}
 
 	w.isUnwell, w.holds = len(c.unwell(g)) > 0, w.findHolds()
+	w.restore = w.findRestore()
+	w.options.EndsDemotion = len(w.restore.returning) > 0
+
 	plan, err := w.planMoves()
 	if err != nil {
 		return nil, err

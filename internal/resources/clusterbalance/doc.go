@@ -10,6 +10,7 @@
 //	settle.go      reads it again while brokers may show outdated replicas
 //	cluster.go     the facts of one reading: brokers, partitions, sizes and health
 //	decide.go      the moves, elections and throttles that are pending
+//	restore.go     the orders from before a demotion: when to note them, and when to start from them
 //	space.go       the moves that fit on the disks
 //	progress.go    drops the copies that later applies could undo
 //	disks.go       the texts about disks

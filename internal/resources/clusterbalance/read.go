@@ -66,6 +66,7 @@ func readRest(ctx context.Context, kafka Kafka, snapshot overview.Snapshot, g go
 	r.configs = readConfigs(ctx, kafka, snapshot.Topics, g.keep)
 
 	c := newCluster(r, g.keep)
+	c.demotion = e.demotion
 	e.recognize(ctx, kafka, c)
 	return c, ctx.Err()
 }

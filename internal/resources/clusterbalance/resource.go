@@ -38,7 +38,7 @@ type Resource struct {
 
 const privateKey = "balance"
 
-// private is stored in private state. Its size depends on the brokers, not on the topics.
+// private is stored in private state. Its size depends on the brokers, and only during a move or a maintenance on the topics.
 type private struct {
 	// Throttle has the rates that an apply set and did not remove.
 	Throttle throttle.Rates `json:"throttle,omitzero"`
@@ -46,11 +46,16 @@ type private struct {
 	Moving map[string][]int32 `json:"moving,omitempty"`
 	// Reviewed is the finding of the last refresh, or the last one of an apply that has succeeded after it.
 	Reviewed *reviewed `json:"reviewed,omitempty"`
+	// Demotion has the orders to restore when a broker is no longer demoted.
+	Demotion demotion `json:"demotion,omitzero"`
 }
 
-// earlier returns the signs of the balance's own reassignments.
+// earlier returns the signs of the balance's own reassignments, and the notes of a demotion.
 func (r *Resource) earlier(noted private, creates bool) earlier {
-	return earlier{rates: noted.Throttle, moving: noted.Moving, throttle: r.run.Reassignment.ThrottleBytesPerSecond, creates: creates}
+	return earlier{
+		rates: noted.Throttle, moving: noted.Moving, demotion: noted.Demotion,
+		throttle: r.run.Reassignment.ThrottleBytesPerSecond, creates: creates,
+	}
 }
 
 // New returns a resource that is not configured.
@@ -205,7 +210,7 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	w, err := decide(c, state.goal(), noted.Throttle)
 	isBalanced := err == nil && !w.isPending()
 	if err == nil {
-		noted.Reviewed.Bytes = w.bytesToCopy()
+		noted.Reviewed.Bytes, noted.Demotion = w.bytesToCopy(), w.presentNotes()
 	}
 
 	refreshed := &runstate.RefreshedBalance{Snapshot: snapshot}

@@ -23,6 +23,8 @@ type earlier struct {
 	throttle int64
 	// creates: there is no state, so an interrupted apply before this one has noted no rates.
 	creates bool
+	// demotion is no sign of a reassignment. Each reading passes it on to the decision.
+	demotion demotion
 }
 
 // recognize marks the reassignments in progress that an earlier apply of the balance has begun, and those of a topic's

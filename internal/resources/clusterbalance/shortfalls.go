@@ -24,7 +24,7 @@ func (w *work) explain(planned []placement.Shortfall) []string {
 			texts = append(texts, w.withHolds(s, func(*partition) bool { return true }))
 		}
 	}
-	return slices.Concat(texts, w.fullDisks(), w.fullDirs(planned), w.troubles(), w.withoutRack(), w.hiddenTopics())
+	return slices.Concat(texts, w.fullDisks(), w.fullDirs(planned), w.waitingRestore(), w.troubles(), w.withoutRack(), w.hiddenTopics())
 }
 
 // notEmptied names the brokers to empty that keep replicas.

@@ -46,7 +46,7 @@ func (w *work) empties(t reassign.Transfer) bool { return placement.HasAny(t.Fro
 
 // planOnce sets the planner's moves and their preview.
 func (w *work) planOnce(options placement.Options) (placement.ClusterPlan, error) {
-	topics := w.plannerTopics(func(p *partition) []int32 { return p.target }, w.goal.traffic)
+	topics := w.plannerTopics(w.restore.startOf, w.goal.traffic)
 	plan, err := placement.PlanCluster(topics, w.listedBrokers(), options)
 	if err != nil {
 		return plan, err

@@ -139,6 +139,9 @@ func (w *work) steps(c conditions) string {
 	if leaders > 0 {
 		sentences = append(sentences, fmt.Sprintf("The leader of %s changes.", display.Count(leaders, "partition")))
 	}
+	if w.restoresLeaders() {
+		sentences = append(sentences, "Apply restores leaders from before a demotion.")
+	}
 	if len(w.rates) > 0 || hasThrottle && w.removesThrottles() {
 		sentences = append(sentences, "Apply removes the throttle of earlier reassignments, but rates that another tool has left can stay.")
 	}
