@@ -27,6 +27,7 @@
 //	terraform_test.go           a provider with only this resource
 //	balance_scenario_test.go    the cluster, and what changes between a plan and its apply
 //	balance_test.go             the goals, plans and applies of a seed
+//	maintenance_test.go         sequences of demotions, which must end with the first lists
 //	wayout_test.go              the last applies, which follow the advice of errors until the plan is empty
 //	ending_test.go              the measure that these applies lower, and a cluster whose shares change
 //	lag_test.go                 moves that end just before an apply, while brokers still show them
