@@ -40,13 +40,19 @@ func (c *Leaders) askLeaders(ctx context.Context, topics []TopicDescription, tim
 			}
 		}
 	}
+	return askEach(ctx, byLeader, c.askLeader)
+}
 
+// askEach sends each broker its lookups, all at once.
+func askEach(
+	ctx context.Context, byBroker map[int32][]lookup, ask func(context.Context, int32, []lookup, *sarama.OffsetResponse) error,
+) map[int32]*leaderCall {
 	calls := map[int32]*leaderCall{}
 	var sending sync.WaitGroup
-	for leader, lookups := range byLeader {
+	for broker, lookups := range byBroker {
 		call := &leaderCall{}
-		calls[leader] = call
-		sending.Go(func() { call.err = c.askLeader(ctx, leader, lookups, &call.response) })
+		calls[broker] = call
+		sending.Go(func() { call.err = ask(ctx, broker, lookups, &call.response) })
 	}
 	sending.Wait()
 	return calls

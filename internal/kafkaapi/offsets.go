@@ -146,25 +146,6 @@ func (r *OffsetReader) prefetch(first cutOff) *batching.Prefetch[TopicOffsets] {
 	return r.prefetched[first]
 }
 
-// FirstOffsetsAt returns the first offsets of the replicas on one broker, which may be a follower. It leaves out the
-// partitions that it cannot read, and returns the first of their errors.
-func (c *Leaders) FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error) {
-	var call leaderCall
-	call.err = c.listOffsets(ctx, broker, convert(partitions, func(p int32) lookup { return lookup{topic, p, replicaStart} }), &call.response)
-
-	var failed error
-	first := make(map[int32]int64, len(partitions))
-	for _, p := range partitions {
-		block, err := blockOf(&call, topic, p)
-		if err != nil {
-			failed = cmp.Or(failed, err)
-			continue
-		}
-		first[p] = block.Offset
-	}
-	return first, failed
-}
-
 // readOffsets repeats the requests for topics whose leaders have just changed.
 func (c *Leaders) readOffsets(ctx context.Context, requests []offsetsRequest) []TopicOffsets {
 	found := make(map[string]TopicOffsets, len(requests))

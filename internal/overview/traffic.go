@@ -51,9 +51,12 @@ func (t Traffic) ByBroker(topics []kafkaapi.TopicDescription) map[int32]BrokerTr
 // whichever replicas are being copied. Only retention and compaction falsify it. For an interval in which they have
 // removed records, the meter multiplies the growth of the end offset by the size of a record.
 type TrafficMeter struct {
+	// KeepsAll makes the rates cover all readings, and not only those of the last half minute.
+	KeepsAll bool
+
 	at   time.Time
 	logs map[kafkaapi.Replica]leaderLog
-	// intervals are the times between the readings of the last rateWindow, oldest first.
+	// intervals are the times between the readings that count, oldest first.
 	intervals []interval
 }
 
@@ -85,7 +88,7 @@ func (m *TrafficMeter) Record(s Snapshot, ranges map[kafkaapi.Replica]kafkaapi.L
 	}
 	m.at, m.logs = s.At, logs
 
-	for len(m.intervals) > 1 && s.At.Sub(m.intervals[0].start) > rateWindow {
+	for !m.KeepsAll && len(m.intervals) > 1 && s.At.Sub(m.intervals[0].start) > rateWindow {
 		m.intervals = m.intervals[1:]
 	}
 }
@@ -136,7 +139,7 @@ func changeOf(was, now leaderLog) change {
 	return c
 }
 
-// Traffic returns the mean rates of the last half minute, or nil before the second reading.
+// Traffic returns the mean rates of the readings that count, or nil before the second reading.
 func (m *TrafficMeter) Traffic() Traffic {
 	if len(m.intervals) == 0 {
 		return nil

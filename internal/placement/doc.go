@@ -15,7 +15,7 @@
 //   - plan.go: [PlanCluster] adds each [Shortfall] (shortfall.go). explain.go finds
 //     the reasons.
 //   - ledrates.go: [LeadersByRates] evens out the rates of the leaders in given lists, and
-//     [LedRatesOf] judges them.
+//     [LeaderShares] returns their aim.
 //   - check.go: [Check], [CheckReplicas] and [CheckChange] return the problems of an assignment,
 //     [CostOf] the copies that a change needs.
 //   - health.go: [Copies.Judge] says whether a change costs a good copy, or cannot complete.

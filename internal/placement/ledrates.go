@@ -38,29 +38,19 @@ func LeadersByRates(
 	return r.byTopic(best), nil
 }
 
-// LedRates says how evenly the first replicas of the lists divide the rates.
-type LedRates struct {
-	// Shares has the fraction of the rates that each broker should lead. A broker that should not lead has no entry.
-	Shares map[int32]float64
-	// Unevenness is 0 if each broker has its share, and grows with the squares of the distances.
-	Unevenness float64
-}
-
-// LedRatesOf judges the lists as they are. The errors are those of [RebalanceCluster].
-func LedRatesOf(topics map[string]Topic, brokers []Broker, options Options) (LedRates, error) {
-	r, current, err := newRebalancer(topics, brokers, options)
+// LeaderShares returns the fraction of the rates that each broker should lead. A broker that should not
+// lead has no entry. The errors are those of [RebalanceCluster].
+func LeaderShares(topics map[string]Topic, brokers []Broker, options Options) (map[int32]float64, error) {
+	r, _, err := newRebalancer(topics, brokers, options)
 	if err != nil {
-		return LedRates{}, err
+		return nil, err
 	}
 
-	led, l := LedRates{Shares: map[int32]float64{}}, r.leadershipOf(current)
-	for _, b := range l.shares.brokers {
-		led.Shares[r.ids[b]] = l.shares.of(b, 1)
+	fractions, s := map[int32]float64{}, r.leadingShares()
+	for _, b := range s.brokers {
+		fractions[r.ids[b]] = s.of(b, 1)
 	}
-	if r.rates != nil {
-		led.Unevenness = l.ledRates().squares()
-	}
-	return led, nil
+	return fractions, nil
 }
 
 // squares returns the sum of the squared offsets, each weighed with its target.

@@ -170,3 +170,6 @@ func (r *Run) Begin(ctx context.Context, key Key) (end func(), err error) {
 		return nil, fmt.Errorf("waiting for another resource that writes to %s: %w", key, ctx.Err())
 	}
 }
+
+// IsBeingWritten reports whether Begin would have to wait for another resource of the run.
+func (r *Run) IsBeingWritten(key Key) bool { return len(r.Managed(key).writing) > 0 }

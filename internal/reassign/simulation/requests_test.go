@@ -371,3 +371,22 @@ func (c *cluster) History(_ context.Context, topics []kafkaapi.TopicDescription)
 	}
 	return all
 }
+
+// LogRanges adds nothing to the sizes, because the logs of the model lose no records.
+func (c *cluster) LogRanges(context.Context, []kafkaapi.TopicDescription) map[kafkaapi.Replica]kafkaapi.LogRange {
+	return nil
+}
+
+func (c *cluster) FirstOffsets(_ context.Context, replicas []kafkaapi.Replica) (first map[kafkaapi.Replica]int64, err error) {
+	defer c.look()()
+
+	first = map[kafkaapi.Replica]int64{}
+	for _, r := range replicas {
+		if c.isOnline(c.topics[r.Topic][r.Partition], r.Broker) {
+			first[r] = 0
+		} else {
+			err = kafkaapi.ErrBrokerUnavailable
+		}
+	}
+	return first, err
+}

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
@@ -37,6 +37,8 @@ type applying struct {
 	goal           goal
 	onInterruption reassign.Interruption
 	bound          bound
+	// isTriggered: write_rate_trigger has a new value.
+	isTriggered bool
 
 	// earlier has the rates, the reassignments and the notes that this or an earlier apply has left.
 	earlier
@@ -52,17 +54,17 @@ type applying struct {
 	// keepsRacks: a round has left all partitions on as many racks, so the plan may not have announced fewer.
 	keepsRacks bool
 	// cutBy says why the bound has kept the apply from a part of the work, if it has.
-	cutBy  string
-	rating rating
-	diags  diag.Diagnostics
+	cutBy string
+	// storedRates are read once, before the first copy.
+	storedRates overview.Traffic
+	diags       diag.Diagnostics
 }
 
-// balance moves replicas until the goal, max_bytes or the bound is reached, and then elects the leaders. It decides
-// again after each round, so its last reading shows what is left.
+// balance moves replicas until the goal, max_bytes or the bound is reached, and then elects the leaders. A new trigger
+// comes last. It decides again after each round, so its last reading shows what is left.
 func (a *applying) balance(ctx context.Context) {
 	w := a.decide(ctx)
-	first := w
-	if w != nil && (w.isPending() || a.rating.isTriggered) && isDenied(ctx, a.kafka) {
+	if w != nil && (w.isPending() || a.isTriggered) && isDenied(ctx, a.kafka) {
 		a.diags.AddError(failureSummary, deniedText+" "+runstate.NothingWritten+" Grant it, or connect as another principal.")
 		return
 	}
@@ -96,15 +98,24 @@ func (a *applying) balance(ctx context.Context) {
 	}
 
 	// After a failed move, the other partitions still get their leaders.
-	elected := a.elect(ctx, w.elections())
-	if a.diags.HasError() {
+	if a.elect(ctx, w); a.diags.HasError() {
 		return
 	}
 
-	a.warnOfRest(w)
-	if a.rating.isTriggered {
-		a.diags.Append(a.rating.report(first, w, elected))
+	var report diag.Diagnostic
+	if a.isTriggered {
+		t := a.trigger(ctx, w)
+		if err := ctx.Err(); err != nil && !a.diags.HasError() {
+			a.diags.AddError(failureSummary, "The apply has ended during the work for write_rate_trigger, so that value is not used up. "+explain(err))
+		}
+		if a.diags.HasError() {
+			return
+		}
+		w, report = t.last, t.report()
 	}
+
+	a.warnOfRest(w)
+	a.diags.Append(report)
 	a.reviewed = newReviewed(w.cluster)
 	a.reviewed.Bytes = w.bytesToCopy()
 }
@@ -117,20 +128,25 @@ func (a *applying) private() private {
 
 // decide reads the cluster and returns all its work, or nil after an error.
 func (a *applying) decide(ctx context.Context) *work {
+	w, problem := a.readWork(ctx)
+	a.diags.Append(problem)
+	return w
+}
+
+// readWork is decide for a caller that may go on after an error.
+func (a *applying) readWork(ctx context.Context) (*work, diag.Diagnostic) {
 	c, err := a.readSettled(ctx)
 	if err != nil {
-		a.diags.Append(readFailure(err))
-		return nil
+		return nil, readFailure(err)
 	}
 	a.moving, a.hasSeenOthers = c.ownMoves(), a.hasSeenOthers || c.hasForeignMoves()
 
 	w, err := decide(c, a.goal, a.rates)
 	if err != nil {
-		a.diags.Append(impossible(err))
-		return nil
+		return nil, impossible(err)
 	}
 	a.demotion = w.presentNotes()
-	return w
+	return w, nil
 }
 
 // nextPart returns the work of the next round, or nil if there is none. The first round that copies data may take a
@@ -160,7 +176,7 @@ func (a *applying) nextPart(w *work) *work {
 	}
 	// The first round waits for others in any case, because the plan may have announced that.
 	part.skipsOthers = reason != "" && a.copied > 0
-	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 && !a.rating.isOwed() {
+	if a.cutBy = reason; len(part.jobs())+len(part.waitJobs()) == 0 {
 		return nil
 	}
 	return part
@@ -208,6 +224,16 @@ func (a *applying) move(ctx context.Context, w *work) {
 	}
 
 	a.demotion = w.notesDuringMoves()
+	if a.submit(ctx, w); a.diags.HasError() {
+		return
+	}
+	a.demotion = w.notesAfterMoves()
+
+	a.await(ctx, w.waitJobs())
+}
+
+// submit runs the jobs of some work, and records what they have moved and left. It reports whether a move has begun.
+func (a *applying) submit(ctx context.Context, w *work) (hasBegun bool) {
 	results := a.runJobs(ctx, w.jobs())
 	results.addRunning(a.moving)
 	a.rates = results.rates(a.rates, w.rates)
@@ -219,11 +245,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 			a.moved[p.topic.Name] = true
 		}
 	}
-
-	if !a.diags.HasError() {
-		a.demotion = w.notesAfterMoves()
-		a.await(ctx, w.waitJobs())
-	}
+	return len(begun) > 0
 }
 
 // await runs jobs that change no topic, so it takes no lock.
@@ -286,15 +308,21 @@ func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job) (unlocks
 	return unlocks, nil
 }
 
-// elect makes the first replicas of partitions their leaders, and waits until all brokers show that.
-func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartitions) (elected kafkaapi.TopicPartitions) {
-	elections, err := reassign.Elect(ctx, a.kafka, partitions)
+// elect makes the first replicas of partitions their leaders, and waits until all brokers show that. The work gets the
+// new leaders.
+func (a *applying) elect(ctx context.Context, w *work) {
+	elections, err := reassign.Elect(ctx, a.kafka, w.elections())
 	if err != nil {
 		a.diags.AddError(failureSummary, "The leaders were not elected. "+explain(err))
-		return nil
+		return
 	}
 	if elections.Count > 0 {
 		a.kafka.AwaitPreferredLeaders(ctx, elections.Elected)
+	}
+	for p := range w.partitions {
+		if slices.Contains(elections.Elected[p.topic.Name], p.Partition) {
+			p.Leader = p.target[0]
+		}
 	}
 
 	var reasons []string
@@ -304,7 +332,6 @@ func (a *applying) elect(ctx context.Context, partitions kafkaapi.TopicPartition
 	if len(reasons) > 0 {
 		a.diags.AddWarning("Some leaders were not elected", firstOf(reasons)+"\n\nThe next apply tries again.")
 	}
-	return elections.Elected
 }
 
 // warnOfRest warns if the cluster is not as declared. State says balanced = true until the next refresh, because

@@ -89,6 +89,10 @@ func (p *partition) id() overview.PartitionID {
 	return overview.PartitionID{Topic: p.topic.Name, Number: p.Partition}
 }
 
+func (p *partition) replicaOn(id int32) kafkaapi.Replica {
+	return kafkaapi.Replica{Topic: p.topic.Name, Partition: p.Partition, Broker: id}
+}
+
 // moveTo returns the reassignment that ends with these replicas.
 func (p *partition) moveTo(next []int32) reassign.Move {
 	return reassign.Move{Topic: p.topic.Name, Partition: p.Partition, From: p.former, To: next, InFlight: p.isMoving}

@@ -16,9 +16,10 @@
 //	disks.go       the texts about disks
 //	purposes.go    the reason for each copy
 //	running.go     the reassignments in progress: its own, those of others, and those to cancel
-//	traffic.go     reads the write rates
-//	rated.go       chooses between the work with write rates and the plain one
-//	ratereport.go  the texts about write_rate_trigger and write rates
+//	traffic.go     reads the stored write rates, measures the present ones, and finds the hot brokers
+//	rated.go       chooses between the copies with stored rates and the plain ones
+//	trigger.go     the last round of an apply with a new write_rate_trigger
+//	ratereport.go  the texts about write_rate_trigger
 //	bound.go       the most that an apply may do after its plan
 //	holds.go       the partitions that cannot move now
 //	shortfalls.go  the parts of the goal that are not reached, with their reasons

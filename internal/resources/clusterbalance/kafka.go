@@ -20,6 +20,8 @@ type Kafka interface {
 	Awaited() kafkaapi.Awaited
 	MayAlterCluster(ctx context.Context) (bool, error)
 	History(ctx context.Context, topics []kafkaapi.TopicDescription) []kafkaapi.TopicLogs
+	LogRanges(ctx context.Context, topics []kafkaapi.TopicDescription) map[kafkaapi.Replica]kafkaapi.LogRange
+	FirstOffsets(ctx context.Context, replicas []kafkaapi.Replica) (map[kafkaapi.Replica]int64, error)
 	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
 	WithConfiguredCordons(ctx context.Context, responses []kafkaapi.BrokerLogDirs) []kafkaapi.BrokerLogDirs
 	ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (map[string]map[int32]error, error)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
@@ -24,12 +23,10 @@ const (
 	reportSummary = "Write rates of the leaders"
 
 	triggerText = "For a new write_rate_trigger, the apply evens out the write rates of the leaders, and no replica is copied " +
-		"for that. A plan reads no rates, so it does not show these leaders."
+		"for that. It measures them for 30 seconds at its end, so the plan does not show these leaders."
 
-	limitReason = "A limit of this apply does not allow the moves that they need. Apply until the plan is empty."
-	diskReason  = "The disks have too little room for the copies that they need. Apply until the plan is empty, " +
-		"because other leaders alone need no disk space."
-	idleReason = "The logs show no traffic in the last 24 hours. Wait until producers have written records."
+	movesRemainReason = "Moves remain for a later plan. Apply until the plan is empty."
+	brokerLogsRemedy  = "Check the logs of the brokers."
 
 	fixedByMove  = "a reassignment is in progress. Wait until it has ended."
 	fixedByTiers = "a new leader can delete records of a tiered topic with a retention.bytes. " +
@@ -49,19 +46,15 @@ func (w *work) unwellReason() string {
 
 // lookupReason returns the reason for a failed lookup. subject completes "A lookup has failed for".
 func lookupReason(subject string, err error) string {
-	const remedy = "Check the logs of the brokers."
-
-	text := diagnostics.Explain(err, remedy)
+	text := diagnostics.Explain(err, brokerLogsRemedy)
 	if errors.Is(err, context.DeadlineExceeded) {
-		text = fmt.Sprintf("it did not end within %s. %s", ratesTimeout, remedy)
+		text = fmt.Sprintf("it did not end within %s. %s", lookupTimeout, brokerLogsRemedy)
 	}
 	return fmt.Sprintf("A lookup has failed for %s: %s", subject, text)
 }
 
-func shortLogsReason(topics []string) string {
-	return fmt.Sprintf("The logs of %s are too short to tell steady traffic from a burst, and for a burst the result would be less even. "+
-		"After a burst, wait until the retention has deleted it. For steady traffic, wait until the logs cover six hours, "+
-		"and raise a shorter retention for that.", display.TopicList(topics))
+func measuringReason(subject string, err error) string {
+	return fmt.Sprintf("The measurement has failed for %s: %s", subject, diagnostics.Explain(err, brokerLogsRemedy))
 }
 
 // riskReason names the changed topics that have a finding, and quotes the first one. It has no line "Risk:", because the
@@ -83,79 +76,123 @@ func riskReason(changed []*topic, findings []risk.Finding) string {
 		subject, findings[0].Summary, findings[0].Detail)
 }
 
-// report returns the warning of a successful apply with a new trigger. first and last are its readings, and elected are the
-// partitions whose first replica has become their leader after the last one.
-func (r rating) report(first, last *work, elected kafkaapi.TopicPartitions) diag.Diagnostic {
-	if !r.isUsed {
-		return diag.NewWarningDiagnostic(reportSummary, "The apply did not use the write rates. "+cmp.Or(r.whyPlain, limitReason)+
-			"\n\nThen give write_rate_trigger a new value, because this one is used up.")
+// report returns the warning of a successful apply with a new trigger.
+func (t *triggered) report() diag.Diagnostic {
+	var paragraphs []string
+	if t.rates != nil {
+		paragraphs = slices.Concat(t.brokersTexts(), t.gaps())
 	}
-
-	before, after, busiest := r.traffic.rates.ByBroker(first.snapshot.Topics), map[int32]float64{}, map[int32]*partition{}
-	for p := range last.partitions {
-		leader, rate := p.Leader, r.traffic.rates[p.id()]
-		if slices.Contains(elected[p.topic.Name], p.Partition) {
-			leader = p.target[0]
-		}
-		if after[leader] += rate; busiest[leader] == nil || rate > r.traffic.rates[busiest[leader].id()] {
-			busiest[leader] = p
-		}
+	if t.whyNot != "" {
+		paragraphs = append(paragraphs, "The apply did not use the write rates. "+t.whyNot,
+			"Then give write_rate_trigger a new value, because this one is used up.")
 	}
-
-	rows := []string{"broker\tbefore\tafter"}
-	for _, b := range last.sortedBrokers() {
-		rows = append(rows, fmt.Sprintf("%d\t%s\t%s", b.id, rateText(before[b.id].AsLeader), rateText(after[b.id])))
-	}
-
-	paragraphs := []string{"Each broker leads these write rates. They are means of up to 24 hours.", aligned(rows)}
-	paragraphs = slices.Concat(paragraphs, r.aboveShare(last, after, busiest), r.gaps())
 	return diag.NewWarningDiagnostic(reportSummary, strings.Join(paragraphs, "\n\n"))
 }
 
-// aboveShare names the busiest partition of each broker that it keeps above its share. led and busiest are by broker.
-func (r rating) aboveShare(w *work, led map[int32]float64, busiest map[int32]*partition) (texts []string) {
-	const noise = 1.02 // measured rates are off by more than that
-
-	shares, total := w.ledRates(nil).Shares, 0.0
-	for id := range shares {
-		total += led[id]
+// brokersTexts returns the table of the brokers, and a paragraph for each one that stays hot.
+func (t *triggered) brokersTexts() []string {
+	introduction := "Each broker leads these write rates, measured for 30 seconds."
+	if t.paused > 0 {
+		introduction += fmt.Sprintf(" For %s without growth in that time, the stored rate counts, with each log taken as at least six hours long.",
+			display.Count(t.paused, "partition"))
 	}
 
-	for _, id := range slices.Sorted(maps.Keys(shares)) {
-		p, share := busiest[id], shares[id]*total
-		if led[id] <= noise*share {
-			continue
-		}
+	after, rows := t.last.ledRates(t.rates), []string{"broker\tbefore\tafter"}
+	for _, b := range t.last.sortedBrokers() {
+		rows = append(rows, fmt.Sprintf("%d\t%s\t%s", b.id, rateText(t.before.led[b.id]), rateText(after.led[b.id])))
+	}
 
-		stays := fmt.Sprintf("Broker %d stays above its share of %s, and its busiest partition is %s. ", id, rateText(share), p)
-		others := slices.DeleteFunc(slices.Clone(p.target), func(other int32) bool { return other == id || !w.mayLead(p, other) })
-		switch rate := r.traffic.rates[p.id()]; {
-		case rate > noise*share:
-			texts = append(texts, stays+fmt.Sprintf("That alone gets %s, so spread its records over more partitions.", rateText(rate)))
-		case p.topic.isKept:
-			texts = append(texts, stays+"Its topic matches keep, so declare another leader in the assignment of that topic.")
-		case w.isCordoned(p.target):
-			texts = append(texts, stays+placement.ByCordon.String())
-		case len(others) == 0:
-			texts = append(texts, stays+"It needs a replica in sync on another broker that may lead.")
-		case !slices.ContainsFunc(others, func(other int32) bool { return !w.mayLackRecords(p, other) }):
-			texts = append(texts, stays+fmt.Sprintf("Its log is smaller on %s than on the leader, so records may be missing there. "+
-				"Set a new write_rate_trigger in five minutes, because brokers delete old records at different times. "+
-				`If the log stays smaller, follow the guide "Copy a follower again".`, brokerList(others)))
-		}
+	texts := []string{introduction, aligned(rows)}
+	if len(t.before.hotBrokers()) == 0 {
+		return append(texts, "No broker is over 10 % above its share, so the trigger has changed nothing.")
+	}
+	for _, id := range after.hotBrokers() {
+		texts = append(texts, fmt.Sprintf("Broker %d stays above its share of %s. %s", id, rateText(after.shares[id]), t.whyHot(id, after)))
 	}
 	return texts
 }
 
-// gaps names the rates that are missing, and the topics that rates have not changed.
-func (r rating) gaps() (texts []string) {
-	if r.traffic.failure != "" {
-		texts = append(texts, "Some rates are missing. "+r.traffic.failure)
+// whyHot says what keeps a broker above its share, and what to do.
+func (t *triggered) whyHot(id int32, after ledRates) string {
+	if t.whyNot != "" {
+		return "The reason follows below."
+	}
+
+	busy := t.busyPartitions(id)
+	busiest := fmt.Sprintf("Its busiest partition is %s. ", busy[0])
+
+	var reasons []string
+	if rate := t.rates[busy[0].id()]; rate > after.shares[id] {
+		reasons = append(reasons, busiest+fmt.Sprintf("That alone gets %s, so spread its records over more partitions.", rateText(rate)))
+	}
+	for _, p := range busy {
+		if why := t.whyLeftOut(p, after); why != "" {
+			reasons = append(reasons, fmt.Sprintf("It keeps the busy partition %s. %s", p, why))
+			break
+		}
+	}
+
+	return cmp.Or(strings.Join(reasons, " "), busiest+"The balance keeps the counts of leaders even, and has found no better "+
+		"exchange within them. To relieve the broker, spread the records of that partition over more partitions.")
+}
+
+// busyPartitions returns the busiest partition that a hot broker leads, and then its others that are above the mean of
+// the cluster. Only those are worth an exchange.
+func (t *triggered) busyPartitions(id int32) (busy []*partition) {
+	total := 0.0
+	for _, rate := range t.rates {
+		total += rate
+	}
+	mean := total / float64(len(t.rates))
+
+	for p := range t.last.partitions {
+		if p.Leader == id {
+			busy = append(busy, p)
+		}
+	}
+	slices.SortStableFunc(busy, func(a, b *partition) int { return cmp.Compare(t.rates[b.id()], t.rates[a.id()]) })
+	return slices.Concat(busy[:1], slices.DeleteFunc(busy[1:], func(p *partition) bool { return t.rates[p.id()] <= mean }))
+}
+
+// whyLeftOut returns why no broker below its share could take over a partition, or "" if one could.
+func (t *triggered) whyLeftOut(p *partition, after ledRates) string {
+	others := slices.DeleteFunc(t.last.candidates(p), func(id int32) bool { return after.led[id] >= after.shares[id] })
+	beginLater := slices.DeleteFunc(slices.Clone(others), func(id int32) bool {
+		hasAll, isKnown := t.hasAllRecords[p.replicaOn(id)]
+		return hasAll || !isKnown
+	})
+
+	switch {
+	case p.topic.isKept:
+		return "Its topic matches keep, so declare another leader in the assignment of that topic."
+	case t.fixed[p.topic.Name] != "":
+		return fixedText([]string{p.topic.Name}, t.fixed[p.topic.Name])
+	case t.last.isCordoned(p.target):
+		return placement.ByCordon.String()
+	case p.Leader != p.target[0] && t.last.mayLead(p, p.target[0]):
+		return fmt.Sprintf("Kafka has not elected its first replica, broker %d.", p.target[0])
+	case len(others) == 0:
+		return "It needs a replica in sync on a broker that may lead and is below its share."
+	case slices.ContainsFunc(others, func(id int32) bool { return t.hasAllRecords[p.replicaOn(id)] }):
+		return ""
+	case len(beginLater) > 0:
+		return fmt.Sprintf("Its first offset is later on %s than on the leader, so records may be missing there. "+
+			"Give write_rate_trigger a new value in two minutes, because brokers delete old records at different times. "+
+			`If the offset stays later, follow the guide "Copy a follower again".`, brokerList(beginLater))
+	}
+	return fmt.Sprintf("The provider could not compare its first offset on %s with that of the leader.", brokerList(others))
+}
+
+// gaps names the first offsets that are missing, and the topics that the round has left out.
+func (t *triggered) gaps() (texts []string) {
+	if t.offsetsFailure != "" {
+		texts = append(texts, "Some first offsets are unknown, so the trigger has not elected those followers. "+t.offsetsFailure+
+			" Then give write_rate_trigger a new value.")
 	}
 
 	byReason := map[string][]string{}
-	for _, topic := range slices.Sorted(maps.Keys(r.fixed)) {
-		byReason[r.fixed[topic]] = append(byReason[r.fixed[topic]], topic)
+	for _, topic := range slices.Sorted(maps.Keys(t.fixed)) {
+		byReason[t.fixed[topic]] = append(byReason[t.fixed[topic]], topic)
 	}
 	for _, because := range slices.Sorted(maps.Keys(byReason)) {
 		texts = append(texts, fixedText(byReason[because], because))

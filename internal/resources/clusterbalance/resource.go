@@ -147,7 +147,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 func (r *Resource) newApplying(plan, state model, e earlier, b bound) *applying {
 	return &applying{
 		run: r.run, kafka: r.kafka(), goal: plan.goal(), onInterruption: plan.onInterruption(), earlier: e, bound: b, moved: map[string]bool{},
-		rating: rating{isTriggered: plan.hasNewTrigger(state)},
+		isTriggered: plan.hasNewTrigger(state),
 	}
 }
 

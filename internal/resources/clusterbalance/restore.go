@@ -11,6 +11,8 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
+const waitingText = "The leaders from before a demotion cannot return yet, so a later plan restores them."
+
 // demotion has the notes in private state with which a maintenance ends with the leaders that it began with.
 type demotion struct {
 	// Brokers are the demoted ones for which the lists have their present order.
@@ -80,11 +82,10 @@ func (w *work) waitingRestore() []string {
 		return nil
 	}
 
-	const text = "The leaders from before a demotion cannot return yet, so a later plan restores them."
 	if w.isUnwell {
-		return []string{text} // the shortfall about the broker follows
+		return []string{waitingText} // the shortfall about the broker follows
 	}
-	return []string{text + " " + w.restore.waitReason}
+	return []string{waitingText + " " + w.restore.waitReason}
 }
 
 // notesDuringMoves returns the notes that fit the cluster whichever of the moves are made. It drops those of deleted topics.

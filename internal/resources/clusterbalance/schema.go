@@ -90,8 +90,8 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 			attrOnInterruption: assignment.Attributes()[attrOnInterruption],
 			attrTrigger: schema.StringAttribute{
 				Optional: true,
-				MarkdownDescription: "Any text. With each new value, the apply evens out the write rates of the leaders, and copies " +
-					"no data for that. A create counts as a new value. Removing the attribute changes nothing.",
+				MarkdownDescription: "Any text. With each new value, the apply measures the write rates for 30 seconds, and evens out " +
+					"those of the leaders. It copies no data for that. A value in a create counts as new. Removing the attribute changes nothing.",
 			},
 			attrBalanced: schema.BoolAttribute{
 				Computed: true,

@@ -151,8 +151,8 @@ func (w *work) steps(c conditions) string {
 	if c.isTriggered {
 		sentences = append(sentences, triggerText)
 	}
-	if c.isTriggered && w.isUnwell {
-		sentences = append(sentences, "While a broker is not well, the apply cannot do that, and still uses the value up.")
+	if c.isTriggered && (w.isUnwell || w.restore.waitReason != "") {
+		sentences = append(sentences, "While a broker is not well, or leaders wait to return to it, the apply cannot do that, and still uses the value up.")
 	}
 	return strings.Join(sentences, " ")
 }
