@@ -67,8 +67,8 @@ func trafficCases() []trafficCase {
 // trafficCluster is a cluster whose topics have their true mean rates.
 type trafficCluster struct {
 	plannerInput
-	// stored are the rates that the provider reads from the logs, and damped those of history.DampedRates.
-	stored, damped map[string][]float64
+	// stored are the rates that the provider reads from the logs.
+	stored map[string][]float64
 }
 
 // build returns a cluster with the options of kafka_cluster_balance. Busy topics tend to have more
@@ -79,7 +79,7 @@ func (c trafficCase) build(random *rand.Rand) (trafficCluster, error) {
 
 	in := plannerInput{topics: map[string]placement.Topic{}, brokers: rackedBrokers(c.brokers, 3), options: placement.DefaultOptions()}
 	in.options.NegligibleBytes, in.options.EqualLeaders, in.options.AvoidWithoutRack = 1<<20, true, true
-	cluster := trafficCluster{plannerInput: in, stored: map[string][]float64{}, damped: map[string][]float64{}}
+	cluster := trafficCluster{plannerInput: in, stored: map[string][]float64{}}
 
 	peakHoursAgo := 24 * random.Float64()
 	for range c.topics {
@@ -127,7 +127,7 @@ func (c trafficCluster) add(name string, topic placement.Topic, logs []history.L
 	for _, l := range logs {
 		topic.Sizes = append(topic.Sizes, l.Bytes)
 	}
-	c.topics[name], c.stored[name], c.damped[name] = topic, history.Rates(logs, trafficTime), history.DampedRates(logs, trafficTime)
+	c.topics[name], c.stored[name] = topic, history.Rates(logs, trafficTime)
 }
 
 // rateSource says which rates the planner gets.
@@ -137,14 +137,13 @@ const (
 	noRates     rateSource = "none"
 	exactRates  rateSource = "exact"
 	storedRates rateSource = "history"
-	dampedRates rateSource = "damped"
 )
 
 // read returns the topics with the rates of a source.
 func (c trafficCluster) read(source rateSource) map[string]placement.Topic {
 	read := make(map[string]placement.Topic, len(c.topics))
 	for name, topic := range c.topics {
-		topic.Rates = map[rateSource][]float64{exactRates: topic.Rates, storedRates: c.stored[name], dampedRates: c.damped[name]}[source]
+		topic.Rates = map[rateSource][]float64{exactRates: topic.Rates, storedRates: c.stored[name]}[source]
 		read[name] = topic
 	}
 	return read

@@ -14,14 +14,9 @@ func TestLeadersWithoutCopiesMeetTheirGoals(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for i, c := range cases {
-		none, exact, stored := medianOf(figures[3*i].Busiest), medianOf(figures[3*i+1].Busiest), medianOf(figures[3*i+2].Busiest)
-		goal := min(max(0.04, exact+0.02), none)
-		if c.hasBurst {
-			goal = none + 0.02
-		}
-		if stored >= goal {
-			t.Errorf("%s: the busiest leader is %.3f above its share, want less than %.3f", c.name, stored, goal)
+	for _, f := range figures {
+		if before, after := medianOf(f.Before), medianOf(f.After); before <= 0.1 || after >= 0.04 {
+			t.Errorf("%s: the busiest leader goes from %.3f to %.3f above its share, want from over 0.1 to less than 0.04", f.Case, before, after)
 		}
 	}
 }
