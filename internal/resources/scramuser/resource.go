@@ -9,6 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
+	"unicode"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
 	"github.com/hashicorp/terraform-plugin-framework-validators/int64validator"
@@ -77,6 +79,17 @@ func (i identity) id() types.String {
 	return types.StringValue(i.Username.ValueString() + "|" + i.Mechanism.ValueString())
 }
 
+// asciiName warns of a user name outside ASCII. Kafka stores its credential, but the login fails as if the
+// password were wrong.
+var asciiName shared.Rule = func(at path.Path, user string) diag.Diagnostic {
+	if !strings.ContainsFunc(user, func(r rune) bool { return r > unicode.MaxASCII }) {
+		return nil
+	}
+	return diag.NewAttributeWarningDiagnostic(at, "User name has characters outside ASCII", fmt.Sprintf(
+		`Kafka stores a credential for %q, but its Java client cannot log in with that name, and reports "invalid credentials". `+
+			"Choose a name with only ASCII characters.", user))
+}
+
 // Schema returns the attributes. They have the names and types of Mongey/kafka and armitageee/kafka,
 // whose state has schema version 0.
 func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *resource.SchemaResponse) {
@@ -88,7 +101,7 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 		Attributes: map[string]schema.Attribute{
 			"id": schema.StringAttribute{Computed: true, MarkdownDescription: "`username` and `scram_mechanism`, separated by `|`. This is also the import id."},
 			"username": schema.StringAttribute{
-				Required: true, Validators: []validator.String{stringvalidator.LengthAtLeast(1), shared.UserName},
+				Required: true, Validators: []validator.String{stringvalidator.LengthAtLeast(1), shared.UserName, asciiName},
 				MarkdownDescription: "Name of the user, such as `alice`. Do not add `User:`.",
 			},
 			"scram_mechanism": schema.StringAttribute{

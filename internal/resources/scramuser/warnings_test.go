@@ -4,6 +4,7 @@ package scramuser_test
 
 import (
 	"maps"
+	"strconv"
 	"testing"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
@@ -80,4 +81,16 @@ func TestAdviceAboutIterationsIsForOneInstance(t *testing.T) {
 	tf := acctest.New(t, values{"bootstrap_servers": acctest.Unknown})
 	said := tf.Walk().Plan(storedAlice(tf, 1, `"password": null`), ofAlice(values{"scram_iterations": 8192})).Diagnostics
 	said.One(t).Expect(t, "set scram_iterations = 4096 for only this instance.")
+}
+
+func TestUserNameOutsideASCIIIsAWarning(t *testing.T) {
+	w := acctest.New(t, values{"bootstrap_servers": acctest.Unknown}).Walk()
+
+	for _, user := range []string{"jürgen", "用户", "alice\u00a0"} {
+		said := w.Validate(scramUser, credential(user, nil))
+		said.OneWarning(t).Expect(t, "outside ASCII", strconv.Quote(user), "cannot log in", "only ASCII")
+	}
+	for _, user := range []any{"alice", "a b,c=d@e~", acctest.Unknown} {
+		w.Validate(scramUser, credential("", values{"username": user})).None(t)
+	}
 }
