@@ -1,3 +1,3 @@
 resource "kafka_cluster_balance" "this" {
-  write_rate_trigger = formatdate("YYYY-MM", plantimestamp())
+  write_rate_trigger = "1"
 }
