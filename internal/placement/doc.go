@@ -14,6 +14,7 @@
 //     whether it fits.
 //   - plan.go: [PlanCluster] adds each [Shortfall] (shortfall.go). explain.go finds
 //     the reasons.
+//   - demote.go: [Demote] takes the leaders from demoted brokers, whatever the sizes are.
 //   - ledrates.go: [LeadersByRates] evens out the rates of the leaders in given lists, and
 //     [LeaderShares] returns their aim.
 //   - check.go: [Check], [CheckReplicas] and [CheckChange] return the problems of an assignment,

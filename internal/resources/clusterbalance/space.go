@@ -44,9 +44,14 @@ func (w *work) planMoves() (plan placement.ClusterPlan, err error) {
 // empties reports whether a partition that moves has a replica on a broker to empty.
 func (w *work) empties(t reassign.Transfer) bool { return placement.HasAny(t.From, w.goal.toEmpty) }
 
-// planOnce sets the planner's moves and their preview.
+// planOnce sets the planner's moves and their preview. A demotion comes first and ignores the sizes, because these grow
+// between a plan and its apply.
 func (w *work) planOnce(options placement.Options) (placement.ClusterPlan, error) {
-	topics := w.plannerTopics(w.restore.startOf, w.goal.traffic)
+	topics, err := placement.Demote(w.plannerTopics(w.restore.startOf, w.goal.traffic), w.listedBrokers(), options)
+	if err != nil {
+		return placement.ClusterPlan{}, err
+	}
+
 	plan, err := placement.PlanCluster(topics, w.listedBrokers(), options)
 	if err != nil {
 		return plan, err
