@@ -108,6 +108,7 @@ END
 # interrupted.json after Ctrl-C in an apply that empties broker 3 with a throttle.
 record_balance() {
   (mkdir limited && cd limited && record_limited)
+  (mkdir demoted && cd demoted && record_demoted)
 
   configure 70000
   tool kafka-topics.sh --create --topic events --replica-assignment 1,2,3
@@ -133,6 +134,17 @@ record_limited() {
   terraform apply -auto-approve
   cp terraform.tfstate "$release/limited.json"
   tool kafka-topics.sh --delete --topic skewed
+}
+
+# demoted.json is the state in the middle of a maintenance of broker 1.
+record_demoted() {
+  configure 1000000
+  echo 'resource "kafka_cluster_balance" "this" { demoted = [1] }' > main.tf
+  tool kafka-topics.sh --create --topic maintained --replica-assignment 1:2:3,1:3:2,2:3:1,3:1:2
+
+  terraform apply -auto-approve
+  cp terraform.tfstate "$release/demoted.json"
+  tool kafka-topics.sh --delete --topic maintained
 }
 
 # Spreads $2 records of 100 kB evenly over the topic $1.

@@ -85,27 +85,30 @@ func TestBalanceWithAHiddenTopic(t *testing.T) {
 	p.Diagnostics.OneWarning(t).Expect(t, "Replicas remain on broker 3", hidden)
 }
 
-// Broker 3 leads two busy partitions, and the other brokers lead as many idle ones.
+// Broker 3 leads two busy partitions of each topic, and the other brokers lead as many idle ones.
 func TestTriggerWithFewRights(t *testing.T) {
-	h, topic := newHarness(t), testbed.UniqueName(t)
-	h.Requests.Imitate(testbed.OnlyTopics(topic))
-	h.Cluster.CreateTopicOn(t, topic, []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3}, []int32{1, 3, 2}, []int32{2, 1, 3}, []int32{2, 3, 1})
-	h.Cluster.ProduceRecords(t, topic, 2, testbed.Records{Count: 100, Bytes: 1000})
-	triggered := func(value string) values { return values{"write_rate_trigger": value} }
+	h, prefix := newHarness(t), testbed.UniqueName(t)
+	h.Requests.Imitate(testbed.OnlyTopics(prefix))
+	readable, unreadable := prefix+".readable", prefix+".unreadable"
+	for _, topic := range []string{readable, unreadable} {
+		h.Cluster.CreateTopicOn(t, topic, []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3}, []int32{1, 3, 2}, []int32{2, 1, 3}, []int32{2, 3, 1})
+		h.Cluster.ProduceRecords(t, topic, 2, testbed.Records{Count: 100, Bytes: 1000})
+	}
+	r, triggered := h.Resource(clusterBalance), values{"write_rate_trigger": "1"}
 
-	r := h.Resource(clusterBalance)
-	h.grant(onTopic("DESCRIBE", topic), "DESCRIBE on Cluster")
-	p := h.Plan(r, triggered("1"))
+	h.grant(onTopic("DESCRIBE", readable), onTopic("DESCRIBE_CONFIGS", readable), onTopic("DESCRIBE", unreadable), "DESCRIBE on Cluster")
+	p := h.Plan(r, triggered)
 	p.Diagnostics.OneWarning(t).Expect(t, "write rates", "ALTER on Cluster")
 	h.ApplyPlan(p).One(t).Expect(t, "ALTER on Cluster", "Nothing was written")
-
-	h.grant("ALTER on Cluster")
-	h.Apply(r, triggered("1")).Warning(t, "Write rates of the leaders").Expect(t, topic, onTopic("DESCRIBE_CONFIGS", topic))
 	h.untouched()
 
-	h.grant(onTopic("DESCRIBE_CONFIGS", topic))
-	h.Apply(r, triggered("2"))
-	if lists := h.Cluster.Spread(t, topic).Lists; lists[topic+"-0"][0] == lists[topic+"-1"][0] {
-		t.Errorf("One broker leads both busy partitions: %v", lists)
+	h.grant("ALTER on Cluster")
+	h.Apply(r, triggered).Warning(t, "Write rates of the leaders").Expect(t, onTopic("DESCRIBE_CONFIGS", unreadable))
+
+	lists := h.Cluster.Spread(t, prefix).Lists
+	for topic, stays := range map[string]bool{readable: false, unreadable: true} {
+		if lists[topic+"-0"][0] == 3 != stays || lists[topic+"-1"][0] == 3 != stays {
+			t.Errorf("Want broker 3 to keep only the busy partitions of %s: %v", unreadable, lists)
+		}
 	}
 }

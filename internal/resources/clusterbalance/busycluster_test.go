@@ -3,41 +3,63 @@
 package clusterbalance
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
-// busyCluster has topics with write rates. It answers only the requests that the choice of the rated work sends.
+// busyCluster has topics with write rates. busyrequests_test.go has its answers. It reorders lists at once, and its first
+// replica in sync leads unless described.leaders has another.
 type busyCluster struct {
 	Kafka
 	// described has the brokers.
 	described
 	topics []*busyTopic
-	// kept has the fraction of each log that a broker has, if that is not all.
-	kept map[int32]float64
-	// hangs: no lookup gets an answer.
-	hangs bool
+	// since is when the logs had their sizes. They do not grow if it is the zero value.
+	since time.Time
+	// firstOffsets has the first offset of all logs on a broker. The lookup fails for a negative one.
+	firstOffsets map[int32]int64
+	// hangs: no lookup gets an answer. topicsErr fails the list of the topics, and movesErr each move.
+	hangs               bool
+	topicsErr, movesErr error
+	// events happen so long after since.
+	events map[time.Duration]func()
+
+	// noted is the private state after the last apply. lookups has each request for offsets.
+	noted   private
+	lookups []string
 }
 
 type busyTopic struct {
 	name  string
 	lists [][]int32
 	sizes []int64
-	rates []float64
+	// rates are those that the logs have stored. They still grow like that, unless current is set.
+	rates, current []float64
 	// span is the time that its logs cover, a day by default.
 	span                  time.Duration
 	configs               []kafkaapi.Config
 	configsErr, lookupErr error
 	moving                map[int32]kafkaapi.Reassignment
+}
+
+func (t *busyTopic) sizeAfter(partition int, growth time.Duration) int64 {
+	rates := t.current
+	if rates == nil {
+		rates = t.rates
+	}
+	return t.sizes[partition] + int64(rates[partition]*growth.Seconds())
 }
 
 // add creates topics with one partition of 1 GiB. Their names are the prefix and a number.
@@ -53,10 +75,21 @@ func (c *busyCluster) topic(name string) *busyTopic {
 	return c.topics[slices.IndexFunc(c.topics, func(t *busyTopic) bool { return t.name == name })]
 }
 
-func (c *busyCluster) read(g goal) *cluster {
-	r := c.reading()
-	r.Topics, r.configs = nil, map[string]kafkaapi.EntityConfigs{}
+// reading returns the present state, after the events that are due.
+func (c *busyCluster) reading() reading {
+	var growth time.Duration
+	if !c.since.IsZero() {
+		growth = time.Since(c.since)
+	}
+	for _, at := range slices.Sorted(maps.Keys(c.events)) {
+		if at <= growth {
+			c.events[at]()
+			delete(c.events, at)
+		}
+	}
 
+	r := c.described.reading()
+	r.Topics, r.configs = nil, map[string]kafkaapi.EntityConfigs{}
 	for _, t := range c.topics {
 		d := c.described
 		d.lists, d.moving = t.lists, t.moving
@@ -67,52 +100,24 @@ func (c *busyCluster) read(g goal) *cluster {
 		for _, b := range r.LogDirs {
 			for p, list := range t.lists {
 				if slices.Contains(list, b.Broker) && b.Err == nil {
-					b.Dirs[0].Sizes = kafkaapi.SetPartition(b.Dirs[0].Sizes, t.name, int32(p), int64(float64(t.sizes[p])*cmp.Or(c.kept[b.Broker], 1)))
+					b.Dirs[0].Sizes = kafkaapi.SetPartition(b.Dirs[0].Sizes, t.name, int32(p), t.sizeAfter(p, growth))
 				}
 			}
 		}
 	}
-	return newCluster(r, g.keep)
+	return r
 }
 
-func (c *busyCluster) History(ctx context.Context, topics []kafkaapi.TopicDescription) []kafkaapi.TopicLogs {
-	all := make([]kafkaapi.TopicLogs, len(topics))
-	for i, described := range topics {
-		t := c.topic(described.Name)
-		if c.hangs {
-			<-ctx.Done()
-		}
-		if all[i].Err = cmp.Or(t.lookupErr, ctx.Err()); all[i].Err != nil {
-			continue
-		}
-
-		span := cmp.Or(t.span, history.Period)
-		for _, p := range described.Partitions {
-			bytes, first := int64(t.rates[p.Partition]*span.Seconds()), history.Stamp{Time: time.Now().Add(-span)}
-			if t.span == 0 {
-				first.Time = first.Time.Add(-time.Minute) // so that the time of the reading changes no rate
-			}
-			if p.Leader < 0 {
-				all[i].Err = kafkaapi.ErrNoLeader
-				continue
-			}
-			all[i].Logs = append(all[i].Logs, history.Log{Partition: p.Partition, End: bytes, Bytes: bytes, First: first})
-		}
-	}
-	return all
-}
-
-func (c *busyCluster) DescribeConfigs(_ context.Context, entities []kafkaapi.Entity, _ kafkaapi.DescribeConfigsOptions) []kafkaapi.EntityConfigs {
-	all := make([]kafkaapi.EntityConfigs, len(entities))
-	for i, e := range entities {
-		all[i] = kafkaapi.EntityConfigs{Entity: e, Configs: c.topic(e.Name).configs, Err: c.topic(e.Name).configsErr}
-	}
-	return all
+func (c *busyCluster) read(g goal) *cluster {
+	read := newCluster(c.reading(), g.keep)
+	read.demotion = c.noted.Demotion
+	return read
 }
 
 // applying returns an apply whose risk checks find nothing.
 func (c *busyCluster) applying(g goal) *applying {
-	return &applying{run: new(runstate.Run), kafka: c, goal: g}
+	run := &runstate.Run{Executor: reassign.New(c, reassign.Settings{MaxMovesPerBroker: 100, StallTimeout: time.Hour})}
+	return &applying{run: run, kafka: c, goal: g, earlier: earlier{demotion: c.noted.Demotion}, moved: map[string]bool{}}
 }
 
 // withoutChecks gives an apply a client without an address, so that no risk can be checked.
@@ -139,7 +144,7 @@ func hotBroker() *busyCluster {
 // triggered is applying with a new write_rate_trigger.
 func (c *busyCluster) triggered(g goal) *applying {
 	a := c.applying(g)
-	a.rating.isTriggered = true
+	a.isTriggered = true
 	return a
 }
 
@@ -157,15 +162,71 @@ func (c *busyCluster) take(w *work) {
 	}
 }
 
-// apply makes one round, which must leave no move, and returns its plain work.
-func (c *busyCluster) apply(t *testing.T, a *applying) *work {
+// apply makes a whole apply on a fake clock, and returns its messages. prepare may change the apply, and give it another context.
+func (c *busyCluster) apply(t *testing.T, newApply func(goal) *applying, g goal, prepare ...preparation) (said messages) {
 	t.Helper()
-	plain, chosen := c.choose(t, a)
-	c.take(chosen)
-	if left := decided(t, c.read(a.goal), a.goal).moves; len(left) > 0 {
-		t.Errorf("The next plan has the moves %v", left)
+	synctest.Test(t, func(t *testing.T) {
+		a, ctx := newApply(g), t.Context()
+		for _, change := range prepare {
+			ctx = change(ctx, t, a)
+		}
+		if a.run.ApplyFacts(); a.run.Kafka == nil {
+			withoutChecks(t, a) // a lock needs a client, and the checks have been set up without one
+		}
+
+		c.since, c.lookups = time.Now(), nil
+		a.balance(ctx)
+		said, c.noted, c.since = messages{a.diags, time.Since(c.since)}, a.private(), time.Time{}
+		time.Sleep(time.Minute) // the executor's goroutines end
+	})
+	return said
+}
+
+type preparation func(context.Context, *testing.T, *applying) context.Context
+
+// messages are the result of an apply.
+type messages struct {
+	diag.Diagnostics
+	took time.Duration
+}
+
+func (m messages) String() (text string) {
+	for _, d := range m.Diagnostics {
+		text += d.Summary() + ": " + d.Detail() + "\n"
 	}
-	return plain
+	return text
+}
+
+// expect fails the test unless the apply has succeeded with all texts, and with no line that pipelines take for a risk.
+func (m messages) expect(t *testing.T, texts ...string) {
+	t.Helper()
+	said := m.String()
+	if m.HasError() || strings.Contains(said, "Risk:") || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(said, text) }) {
+		t.Errorf("Want no error, and %q in:\n%s", texts, said)
+	}
+}
+
+// expectNoWork fails the test unless the next plan is empty.
+func (c *busyCluster) expectNoWork(t *testing.T, g goal) {
+	t.Helper()
+	if w := decided(t, c.read(g), g); w.isPending() {
+		t.Errorf("The next plan has the moves %v", w.moves)
+	}
+}
+
+// lists returns the lists of all topics as text.
+func (c *busyCluster) lists() (text string) {
+	for _, t := range c.topics {
+		text += fmt.Sprintln(t.name, t.lists)
+	}
+	return text
+}
+
+func (c *busyCluster) expectLists(t *testing.T, want string) {
+	t.Helper()
+	if got := c.lists(); got != want {
+		t.Errorf("The lists are\n%swant\n%s", got, want)
+	}
 }
 
 // hotLeaders returns how many hot topics brokers 1 to 3 lead.
@@ -183,15 +244,5 @@ func (c *busyCluster) expectHot(t *testing.T, want ...int) {
 	t.Helper()
 	if led := c.hotLeaders(); !slices.Equal(led, want) {
 		t.Errorf("The brokers lead %v of the hot topics, want %v", led, want)
-	}
-}
-
-// expectReport fails the test unless the report for the present lists has all texts, and no line that pipelines take for a risk.
-func (c *busyCluster) expectReport(t *testing.T, a *applying, texts ...string) {
-	t.Helper()
-	w := decided(t, c.read(a.goal), a.goal)
-	said := a.rating.report(w, w, nil).Detail()
-	if strings.Contains(said, "Risk:") || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(said, text) }) {
-		t.Errorf("Want %q in the report:\n%s", texts, said)
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
@@ -33,7 +32,7 @@ func (a *applying) withRates(ctx context.Context, plain *work) *work {
 	if rated == nil || slices.ContainsFunc(rated.differingTopics(plain), func(t *topic) bool { return t.configsErr != nil }) {
 		return plain
 	}
-	if findings, err := a.replaceMoves(ctx, plain, rated); err != nil || len(findings) > 0 {
+	if findings, err := a.run.ApplyFacts().ReplaceMoves(ctx, alternative(ctx, plain, rated)); err != nil || len(findings) > 0 {
 		return plain
 	}
 	return rated
@@ -55,15 +54,15 @@ func (a *applying) ratedCopies(plain *work) *work {
 	}
 }
 
-// replaceMoves checks the rated work in the topics in which it differs from the plain one, and returns the findings
-// against it. If there are none, the checks of later writes count its moves instead. Only copies may have notes.
-func (a *applying) replaceMoves(ctx context.Context, plain, rated *work) ([]risk.Finding, error) {
+// alternative returns the rated work for the risk checks, in the topics in which it differs from the plain one. If they
+// find nothing against it, the checks of later writes count its moves instead. Only copies may have notes.
+func alternative(ctx context.Context, plain, rated *work) riskcheck.Alternative {
 	topics := rated.differingTopics(plain)
 
 	other := riskcheck.Alternative{AllowsNotes: plain.bytesToCopy() > 0}
 	other.Former, other.Moves = plain.only(topics).movedPartitions(ctx), rated.only(topics).movedPartitions(ctx)
 	other.Changes = rated.only(topics).risks(ctx, other.Moves)
-	return a.run.ApplyFacts().ReplaceMoves(ctx, other)
+	return other
 }
 
 // differingTopics returns the topics that get other lists than with other work for the same reading.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -62,6 +63,29 @@ func TestReleasedStateBoundsTheNextApply(t *testing.T) {
 				}
 				return nil
 			})
+		})
+	}
+}
+
+// demoted.json notes the first orders of a topic whose broker 1 is demoted.
+func TestReleasedStateRestoresTheLeaders(t *testing.T) {
+	t.Parallel()
+	const topic = "maintained" // the notes have its name
+
+	for _, release := range acctest.Releases(t, "testdata", "demoted.json") {
+		t.Run(release, func(t *testing.T) {
+			h := harness{Harness: acctest.NewHarness(t, testbed.Shared(t)), t: t, prefix: topic}
+			h.Requests.Imitate(testbed.OnlyTopics(topic))
+			h.Cluster.CreateTopicOn(t, topic, []int32{2, 1, 3}, []int32{3, 2, 1}, []int32{2, 3, 1}, []int32{3, 1, 2})
+
+			r := h.Open(typeName, h.releasedFile(release, "demoted.json"))
+			h.expectNoChanges(r, values{"demoted": []int32{1}})
+
+			h.Apply(r, values{})
+			h.expectSpread(nil, counts{1: 2, 2: 1, 3: 1})
+			if lists := h.spread().Lists; !slices.Equal(lists[topic+"-1"], []int32{1, 3, 2}) {
+				t.Errorf("The lists are %v", lists)
+			}
 		})
 	}
 }

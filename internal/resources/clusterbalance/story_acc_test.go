@@ -39,7 +39,7 @@ func TestAccClusterBalance_story(t *testing.T) {
 		t.Run("state of "+release, func(t *testing.T) { openReleasedState(newHarness(t, cluster), cli.New(t), release) })
 	}
 	t.Run("revert of a move", func(t *testing.T) { revertBesideBalance(newHarness(t, cluster), cli.New(t)) })
-	t.Run("rates beside a shorter retention", func(t *testing.T) { keepHarmfulLeaders(newHarness(t, cluster)) })
+	t.Run("restore beside a shorter retention", func(t *testing.T) { restoreHarmfulLeaders(newHarness(t, cluster)) })
 	t.Run("throttle of another tool", func(t *testing.T) { keepOtherThrottle(newHarness(t, cluster)) })
 	t.Run("another tool empties a broker", func(t *testing.T) { awaitOtherTool(newHarness(t, cluster)) })
 	t.Run("lost target", func(t *testing.T) { loseTarget(newHarness(t, cluster)) })
@@ -160,10 +160,8 @@ func (s story) maintainBroker(demoted, restored string) {
 	s.plan().Exits(cli.NoChanges).Says("Broker 2 is down")
 	s.Cluster.Repair(s.t, 2)
 
-	s.apply(restored)
-	if after := s.spread(); after.CopiesSince(before) > 0 || after.Leaders[2] < len(after.Lists)/4 {
-		s.t.Fatalf("The maintenance copied %d replicas, and the leaders are %v", after.CopiesSince(before), after.Leaders)
-	}
+	s.apply(restored).Says(restores)
+	s.expectLayout(before)
 }
 
 // retireBroker empties broker 3 in an apply that is interrupted, and in one with a higher throttle.

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
@@ -44,7 +46,16 @@ func TestBalanceEvensOutTheTrafficOfTheLastDay(t *testing.T) {
 	h := newHarness(t, testbed.Shared(t))
 	loads := h.withHistory()
 
+	// A new leader rejects lookups until its high watermark has caught up, as right after another apply.
+	var lookups atomic.Int32
+	stop := h.onLookup(func() testbed.Verdict {
+		if lookups.Add(1) > 8 { // each of two brokers gets at most four in one reading
+			return testbed.Forward()
+		}
+		return testbed.EditAnswer(func(r kmsg.Response) { testbed.SetCode(r, 2, kerr.OffsetNotAvailable.Code, "") })
+	})
 	r := h.Create(typeName, values{})
+	stop()
 	h.expectNoChanges(r, values{})
 
 	in, total, lists := counts{}, 0, h.spread().Lists

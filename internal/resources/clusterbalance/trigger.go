@@ -127,7 +127,7 @@ func (a *applying) ratedOrder(ctx context.Context, t *triggered) (rated *work, w
 	rated.moves = present.changesOf(lists)
 	changed := rated.differingTopics(present)
 
-	switch findings, err := a.replaceMoves(ctx, present, rated); {
+	switch findings, err := a.run.ApplyFacts().ReplaceMoves(ctx, alternative(ctx, present, rated)); {
 	case err != nil:
 		return nil, explain(err)
 	case len(findings) > 0:

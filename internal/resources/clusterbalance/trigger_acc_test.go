@@ -13,7 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest/cli"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -61,46 +60,53 @@ func (h harness) onLookup(decide func() testbed.Verdict) (stop func()) {
 	})
 }
 
-func TestTriggerRelievesAHotBroker(t *testing.T) {
+// The apply ends at the first reading of the measurement.
+func TestInterruptedTriggerKeepsTheFormerValue(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, testbed.Shared(t))
 	h.withHotBroker()
-	r, before := h.Create(typeName, values{}), h.spread()
-	h.expectHotLeaders(allOnBroker1)
+	r := h.Create(typeName, values{})
 
-	t.Log("A failed lookup uses the value up.")
-	stop := h.onLookup(func() testbed.Verdict {
-		return testbed.EditAnswer(func(r kmsg.Response) { testbed.SetCode(r, 2, kerr.UnknownServerError.Code, "") })
-	})
-	h.Apply(r, values{trigger: "1"}).Warning(t, report).Expect(t, "A lookup has failed", h.prefix)
-	stop()
-	h.expectNoChanges(r, values{trigger: "1"})
-
-	t.Log("An interrupted apply does not.")
 	ctx, interrupt := context.WithCancel(t.Context())
-	stop = h.onLookup(func() testbed.Verdict {
+	defer interrupt()
+	stop := h.onLookup(func() testbed.Verdict {
 		interrupt()
 		return testbed.Forward()
 	})
 	interrupted := h.Terraform.For(t)
 	interrupted.Context = ctx
-	interrupted.ApplyPlan(h.Plan(r, values{trigger: "2"})).One(t).Expect(t, "interrupted")
+	interrupted.ApplyPlan(h.Plan(r, values{trigger: "1"})).One(t).Expect(t, "interrupted", "not used up")
 	stop()
 	h.expectHotLeaders(allOnBroker1)
 
 	h.Requests.Reset()
-	p := h.Plan(r, values{trigger: "2"})
-	p.Diagnostics.OneWarning(t).Expect(t, "No replica is copied", "evens out the write rates")
+	h.Plan(r, values{trigger: "1"}).Diagnostics.OneWarning(t).Expect(t, "No replica is copied", "evens out the write rates", "30 seconds")
 	if n := h.Requests.Count(kmsg.ListOffsets.Int16()); n > 0 {
 		t.Errorf("The plan sent %d ListOffsets", n)
 	}
+}
 
-	h.ApplyPlan(p).OneWarning(t).Expect(t, report, "1  18 B/s  6 B/s", "3   0 B/s  6 B/s")
-	h.expectHotLeaders(evenlyLed)
-	h.expectNoChanges(r, values{trigger: "2"})
-	if h.spread().CopiesSince(before) > 0 {
-		t.Error("The trigger has copied replicas")
-	}
+// The apply ends at the second reading of the measurement.
+func TestFailedMeasurementUsesTheValueUp(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, testbed.Shared(t))
+	h.withHotBroker()
+	r := h.Create(typeName, values{})
+
+	var isMeasuring atomic.Bool
+	stop := h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
+		if q.Key == kmsg.ListOffsets.Int16() {
+			isMeasuring.Store(true)
+		}
+		if q.Key == kmsg.DescribeLogDirs.Int16() && q.Broker == 2 && isMeasuring.Load() {
+			return testbed.EditAnswer(func(r kmsg.Response) { testbed.SetCode(r, 0, kerr.ClusterAuthorizationFailed.Code, "") })
+		}
+		return testbed.Forward()
+	})
+	h.Apply(r, values{trigger: "1"}).Warning(t, report).Expect(t, "The measurement has failed for the sizes on broker 2")
+	stop()
+	h.expectHotLeaders(allOnBroker1)
+	h.expectNoChanges(r, values{trigger: "1"})
 
 	t.Log("Its removal asks for nothing.")
 	h.Requests.Reset()
@@ -110,40 +116,15 @@ func TestTriggerRelievesAHotBroker(t *testing.T) {
 	}
 }
 
-func TestDemotionLeavesTheBusyLeadersOfOtherBrokers(t *testing.T) {
-	t.Parallel()
-	h := newHarness(t, testbed.Shared(t))
-	h.withHotBroker()
-	r := h.Create(typeName, values{})
-
-	h.ApplyPlan(h.Plan(r, values{"demoted": []int32{2}})).None(t)
-	h.expectSpread(nil, counts{1: 9, 3: 9})
-	h.expectHotLeaders(allOnBroker1)
-}
-
-// A new leader rejects lookups until its high watermark has caught up, as after the apply before in a rolling maintenance.
-func TestRatesWaitForANewLeader(t *testing.T) {
-	t.Parallel()
-	h := newHarness(t, testbed.Shared(t))
-	h.withHotBroker()
-
-	var lookups atomic.Int32
-	defer h.onLookup(func() testbed.Verdict {
-		if lookups.Add(1) > 12 { // each of three brokers gets at most four in one reading
-			return testbed.Forward()
-		}
-		return testbed.EditAnswer(func(r kmsg.Response) { testbed.SetCode(r, 2, kerr.OffsetNotAvailable.Code, "") })
-	})()
-
-	h.Apply(h.Resource(typeName), values{trigger: "1"}).Warning(t, report).Expect(t, "Each broker leads")
-	h.expectHotLeaders(evenlyLed)
-}
-
 // The plan does not know the value, has no refresh, and is saved.
 func TestAccClusterBalance_trigger_standard(t *testing.T) {
 	w := cli.New(t)
 	h := newHarness(t, testbed.Shared(t))
 	h.withHotBroker()
+	before := h.spread()
+	for i := range 6 {
+		h.Cluster.StartProducer(t, fmt.Sprint(h.prefix, "hot-", i), 1)
+	}
 
 	provider := cli.ProviderBlock(h.Requests.BootstrapServers())
 	w.Write("main.tf", provider+`resource "kafka_cluster_balance" "this" {}`)
@@ -153,31 +134,11 @@ func TestAccClusterBalance_trigger_standard(t *testing.T) {
 resource "terraform_data" "now" {}
 resource "kafka_cluster_balance" "this" { write_rate_trigger = terraform_data.now.id }`)
 	w.Run("plan", "-refresh=false", "-out=plan").Succeeds().Says("No replica is copied", "evens out the write rates", "copies no data")
-	w.Run("apply", "plan").Succeeds().Says(report, "Each broker leads")
+	w.Run("apply", "plan").Succeeds().Says(report, "measured for 30 seconds", "For 12 partitions without growth")
 
 	h.expectHotLeaders(evenlyLed)
 	w.Run("plan", "-detailed-exitcode").Exits(cli.NoChanges)
-}
-
-// keepHarmfulLeaders gives broker 3 a retention that is shorter than the age of the hot records. An entry accepts their loss.
-func keepHarmfulLeaders(h harness) {
-	h.withHotBroker()
-	three := values{"cordoned": []int32{4}}
-	r := h.Create(typeName, three)
-
-	// The idle topics keep their records at each broker, so the demotion itself has no risk.
-	for i := range 6 {
-		h.ChangeConfigs(acctest.Topic(fmt.Sprint(h.prefix, "idle-", i)), acctest.Change{"retention.ms": "-1"})
+	if h.spread().CopiesSince(before) > 0 {
+		t.Error("The trigger has copied replicas")
 	}
-	h.ChangeConfigs(acctest.Broker(3), acctest.Change{"log.retention.ms": "3600000"})
-	accepting := h.Accepting("data_loss:" + h.prefix + "hot-*")
-
-	accepting.Apply(r, three.With(trigger, "1")).Warning(h.t, report).Expect(h.t, h.prefix+"hot-", "broker 3", "to keep")
-	accepting.Apply(r, three.With("demoted", []int32{2}))
-	h.expectHotLeaders(allOnBroker1)
-	h.expectSpread(nil, counts{1: 9, 3: 9})
-
-	h.ResetBrokerConfigs()
-	h.Apply(r, three.With(trigger, "2"))
-	h.expectHotLeaders(evenlyLed)
 }

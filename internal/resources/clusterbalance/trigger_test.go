@@ -49,7 +49,7 @@ func TestPlanAnnouncesTheTrigger(t *testing.T) {
 	const announcement = "the apply evens out the write rates of the leaders, and no replica is copied for that"
 	quiet, copying := decided(t, hotBroker().read(defaults()), defaults()), decided(t, growing().read(defaults()), defaults())
 
-	expectSays(t, quiet, conditions{isTriggered: true}, "No replica is copied. For a new write_rate_trigger", announcement)
+	expectSays(t, quiet, conditions{isTriggered: true}, "No replica is copied. For a new write_rate_trigger", announcement, "30 seconds")
 	expectSays(t, copying, conditions{isTriggered: true}, "Apply copies", announcement)
 
 	unwell := hotBroker()
@@ -63,14 +63,4 @@ func TestPlanAnnouncesTheTrigger(t *testing.T) {
 	if said := copying.summary(conditions{}).Detail(); strings.Contains(said, "write rates") {
 		t.Error(said)
 	}
-}
-
-// An apply that a limit keeps from every round must still say why.
-func TestTriggerWithoutARoundBlamesTheLimit(t *testing.T) {
-	c := hotBroker()
-	a := c.triggered(defaults())
-	if a.nextPart(decided(t, c.read(a.goal), a.goal)) == nil {
-		t.Error("The trigger gets no round")
-	}
-	c.expectReport(t, a, "A limit of this apply")
 }
