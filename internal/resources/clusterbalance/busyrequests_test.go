@@ -140,7 +140,7 @@ func (c *busyCluster) ReassignKeepingCounts(_ context.Context, replicas map[stri
 func (c *busyCluster) ElectPreferredLeaders(_ context.Context, of kafkaapi.TopicPartitions) (errs map[string]map[int32]error, _ error) {
 	for topic, partitions := range of {
 		for _, p := range partitions {
-			errs = kafkaapi.SetPartition(errs, topic, p, error(kafkaapi.ErrPreferredLeaderNotAvailable))
+			errs = kafkaapi.SetPartition(errs, topic, p, kafkaapi.ErrPreferredLeaderNotAvailable)
 		}
 	}
 	return errs, nil
