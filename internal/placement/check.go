@@ -270,3 +270,6 @@ func Added[ID comparable](before, after []ID) []ID {
 func HasAny(list, brokers []int32) bool {
 	return slices.ContainsFunc(list, func(id int32) bool { return slices.Contains(brokers, id) })
 }
+
+// SameSet reports whether two lists have the same brokers in any order.
+func SameSet(a, b []int32) bool { return len(a) == len(b) && len(Added(a, b)) == 0 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 // silentTimeout is how long a partition waits for a live broker that has never reported its free space. Then it
@@ -83,7 +84,7 @@ func (f facts) covers(brokers map[int32]bool) bool {
 func (l *loop) brokersToAsk(candidates []*task) map[int32]bool {
 	brokers := map[int32]bool{}
 	for _, t := range candidates {
-		if sameSet(t.From, t.To) {
+		if placement.SameSet(t.From, t.To) {
 			continue
 		}
 

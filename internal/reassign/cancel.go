@@ -76,7 +76,7 @@ func (l *loop) submitCancellations(ctx context.Context, tasks []*task) {
 		t.stage = restored
 		if unclear[t] != nil && slices.Equal(now, t.To) {
 			t.stage = finished
-		} else if !sameSet(now, t.From) {
+		} else if !placement.SameSet(now, t.From) {
 			t.notCancelled = fmt.Sprintf("it is not being moved any more and has the replicas %s, because another tool has moved it", display.IDs(now))
 		}
 	}
@@ -149,7 +149,7 @@ func atRest(t *task, state kafkaapi.TopicState, ended bool) bool {
 	p := state.Partition(t.Partition)
 	now, both := p.Replicas, slices.Concat(t.From, t.Adding())
 	isDone := ended && slices.Equal(now, t.To) && len(placement.Added(p.InSyncReplicas, t.Adding())) == 0
-	return len(now) > 0 && (sameSet(now, t.From) || !sameSet(now, both) || isDone)
+	return len(now) > 0 && (placement.SameSet(now, t.From) || !placement.SameSet(now, both) || isDone)
 }
 
 // cannotCancel returns why a reassignment must go on, or "".

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 )
 
@@ -51,7 +52,7 @@ func (l *loop) startFirstReads(round context.Context) (await func() firstReads) 
 
 // changesBrokers reports whether a job has yet to add or remove a replica.
 func (j *activeJob) changesBrokers() bool {
-	return j.ctx.Err() == nil && slices.ContainsFunc(j.in(waiting), func(t *task) bool { return !sameSet(t.From, t.To) })
+	return j.ctx.Err() == nil && slices.ContainsFunc(j.in(waiting), func(t *task) bool { return !placement.SameSet(t.From, t.To) })
 }
 
 // prepare takes over the throttles that earlier applies left on the topics of new jobs, if the poll has shown these topics.

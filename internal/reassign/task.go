@@ -235,7 +235,7 @@ func (t *task) checkFormer(state kafkaapi.TopicState, now time.Time) (over bool)
 		t.transient = move.Replicas
 	}
 
-	hasWanted := slices.Equal(replicas, t.To) && !sameSet(replicas, t.transient)
+	hasWanted := slices.Equal(replicas, t.To) && !placement.SameSet(replicas, t.transient)
 	isExpected := inProgress || len(replicas) == 0 || slices.Equal(replicas, t.From) || hasWanted
 	isLasting := t.staysDiverged(!isExpected, now)
 	if isExpected {
@@ -270,7 +270,7 @@ func (t *task) diverged(state kafkaapi.TopicState) error {
 		return fmt.Errorf("partition %d is being moved to the replicas %s, not %s: another tool has changed the reassignment", t.Partition, display.IDs(move.Target()), display.IDs(t.To))
 	}
 	reason := "another tool has moved it or cancelled the reassignment"
-	if sameSet(t.seen.Replicas, t.To) {
+	if placement.SameSet(t.seen.Replicas, t.To) {
 		reason = "the brokers accepted the new order but did not keep it"
 	}
 	return fmt.Errorf("partition %d has the replicas %s, not %s: %s", t.Partition, display.IDs(t.seen.Replicas), display.IDs(t.To), reason)
@@ -302,9 +302,4 @@ func positionOf(state kafkaapi.TopicState, partition int32, wanted []int32) posi
 		return arrived
 	}
 	return diverged
-}
-
-// sameSet returns whether two lists have the same brokers in any order.
-func sameSet(a, b []int32) bool {
-	return len(a) == len(b) && len(placement.Added(a, b)) == 0
 }

@@ -308,7 +308,7 @@ func (s snapshot) heldBefore(wanted, state placement.Assignment) placement.Assig
 func (s snapshot) formerReplicas(p int32, before placement.Assignment, former map[int32][]int32) []int32 {
 	had := s.Moving[p].Former()
 	for _, known := range [][]int32{former[p], before.Replicas(int(p))} {
-		if len(known) == len(had) && len(placement.Added(known, had)) == 0 {
+		if placement.SameSet(known, had) {
 			return known
 		}
 	}

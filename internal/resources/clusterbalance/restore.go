@@ -45,7 +45,7 @@ func (w *work) findRestore() restore {
 	orders := map[*partition][]int32{}
 	for p := range w.partitions {
 		switch order := w.demotion.Orders[p.topic.Name][p.Partition]; {
-		case !haveSameBrokers(order, p.target) || !w.mayChange(p) || w.isCordoned(order):
+		case !placement.SameSet(order, p.target) || !w.mayChange(p) || w.isCordoned(order):
 		case p.isHealthy(order[0]):
 			orders[p] = order
 		case slices.Contains(returning, order[0]):
@@ -55,8 +55,6 @@ func (w *work) findRestore() restore {
 	}
 	return restore{returning: returning, orders: orders}
 }
-
-func haveSameBrokers(a, b []int32) bool { return len(a) == len(b) && len(placement.Added(a, b)) == 0 }
 
 // startOf returns the list of a partition that the planner starts from.
 func (r restore) startOf(p *partition) []int32 {
@@ -100,7 +98,7 @@ func (w *work) notesDuringMoves() demotion {
 		}
 	}
 	for p, next := range w.moves {
-		if haveSameBrokers(next, p.target) && !haveSameBrokers(notes.Orders[p.topic.Name][p.Partition], p.target) {
+		if placement.SameSet(next, p.target) && !placement.SameSet(notes.Orders[p.topic.Name][p.Partition], p.target) {
 			kafkaapi.SetPartition(notes.Orders, p.topic.Name, p.Partition, p.target)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
@@ -89,7 +90,7 @@ func (c *cluster) doubtful(t *topic) []*partition {
 	isUneven := slices.ContainsFunc(t.partitions, func(p *partition) bool { return len(p.target) != len(t.partitions[0].target) })
 
 	return slices.DeleteFunc(slices.Clone(t.partitions), func(p *partition) bool {
-		matchesLogs := haveSameBrokers(logs[p.Partition], p.Replicas)
+		matchesLogs := placement.SameSet(logs[p.Partition], p.Replicas)
 		return p.isMoving || len(p.unhealthy) == 0 && matchesLogs && !isUneven
 	})
 }

@@ -394,7 +394,7 @@ func TestTriggerOnRandomClusters(t *testing.T) {
 		for p := range before.partitions {
 			was, is := p.target, c.topic(p.topic.Name).lists[p.Partition]
 			isFixed := p.topic.isKept || p.topic.configsErr != nil
-			if !haveSameBrokers(was, is) || isFixed && !slices.Equal(was, is) || is[0] != was[0] && before.isDemoted(is[0]) {
+			if !placement.SameSet(was, is) || isFixed && !slices.Equal(was, is) || is[0] != was[0] && before.isDemoted(is[0]) {
 				t.Fatalf("Seed %d: with the goal %+v, %s gets %v instead of %v", seed, g, p, is, was)
 			}
 		}
