@@ -28,8 +28,14 @@ func (a *applying) withRates(ctx context.Context, plain *work) *work {
 		return plain
 	}
 
-	rated := a.ratedCopies(plain)
-	if rated == nil || slices.ContainsFunc(rated.differingTopics(plain), func(t *topic) bool { return t.configsErr != nil }) {
+	g := plain.goal
+	g.traffic = a.storedRates
+	rated, err := decide(plain.cluster, g, plain.rates)
+	if err != nil || !a.mayCopy(rated) {
+		return plain
+	}
+
+	if slices.ContainsFunc(rated.differingTopics(plain), func(t *topic) bool { return t.configsErr != nil }) {
 		return plain
 	}
 	if findings, err := a.run.ApplyFacts().ReplaceMoves(ctx, alternative(ctx, plain, rated)); err != nil || len(findings) > 0 {
@@ -38,20 +44,12 @@ func (a *applying) withRates(ctx context.Context, plain *work) *work {
 	return rated
 }
 
-// ratedCopies plans again with the rates. It returns nil unless the copies fit on the disks, and into the bytes that the
-// apply has left.
-func (a *applying) ratedCopies(plain *work) *work {
-	g := plain.goal
-	g.traffic = a.storedRates
-
-	switch rated, err := decide(plain.cluster, g, plain.rates); {
-	case err != nil || rated.hasDropped || a.run.CheckDisks(rated.diskCopies()).HasError():
-		return nil
-	case rated.bytesToCopy() == 0 || rated.bytesToCopy() > min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied:
-		return nil
-	default:
-		return rated
+// mayCopy reports whether the rated work has copies that all fit on the disks, and into the bytes that the apply has left.
+func (a *applying) mayCopy(rated *work) bool {
+	if rated.hasDropped || a.run.CheckDisks(rated.diskCopies()).HasError() {
+		return false
 	}
+	return rated.bytesToCopy() > 0 && rated.bytesToCopy() <= min(a.goal.MaxBytes, a.bound.mostBytes())-a.copied
 }
 
 // alternative returns the rated work for the risk checks, in the topics in which it differs from the plain one. If they

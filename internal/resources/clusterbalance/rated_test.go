@@ -101,9 +101,19 @@ func TestRatedCopiesStayWithinTheBytesThatAreLeft(t *testing.T) {
 
 func TestRatedCopiesMustFitOnTheDisks(t *testing.T) {
 	c := growing()
-	c.volumes[2], c.volumes[3] = 5, 5
+	a := c.applying(emptying(1))
+	fitting, dropped := decided(t, c.read(a.goal), a.goal), decided(t, c.read(a.goal), a.goal)
+	dropped.hasDropped = true
 
-	if plain, chosen := c.choose(t, c.applying(emptying(1))); chosen != plain {
+	c.volumes[2], c.volumes[3] = 5, 5
+	tooLarge, empty := decided(t, c.read(a.goal), a.goal), decided(t, hotBroker().read(defaults()), defaults())
+	for name, w := range map[string]*work{"fitting": fitting, "dropped": dropped, "too large": tooLarge, "empty": empty} {
+		if a.mayCopy(w) != (w == fitting) {
+			t.Errorf("%s: the result is %t", name, a.mayCopy(w))
+		}
+	}
+
+	if plain, chosen := c.choose(t, a); chosen != plain {
 		t.Errorf("The apply copies %d bytes", chosen.bytesToCopy())
 	}
 }

@@ -23,7 +23,7 @@ const (
 	reportSummary = "Write rates of the leaders"
 
 	triggerText = "For a new write_rate_trigger, the apply evens out the write rates of the leaders, and no replica is copied " +
-		"for that. It measures them for 30 seconds at its end, so the plan does not show these leaders."
+		"for that. The apply ends by measuring them for 30 seconds, so the plan does not show these leaders."
 
 	movesRemainReason = "Moves remain for a later plan. Apply until the plan is empty."
 	brokerLogsRemedy  = "Check the logs of the brokers."
@@ -93,7 +93,7 @@ func (t *triggered) report() diag.Diagnostic {
 func (t *triggered) brokersTexts() []string {
 	introduction := "Each broker leads these write rates, measured for 30 seconds."
 	if t.paused > 0 {
-		introduction += fmt.Sprintf(" For %s without growth in that time, the stored rate counts, with each log taken as at least six hours long.",
+		introduction += fmt.Sprintf(" For %s without growth in that time, the table has the stored rate, averaged over at least six hours.",
 			display.Count(t.paused, "partition"))
 	}
 

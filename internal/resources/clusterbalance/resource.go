@@ -244,7 +244,8 @@ func (r *Resource) clusterID(ctx context.Context) (string, error) {
 // ImportState rejects an import. Kafka does not store the goal, so there is nothing to read.
 func (r *Resource) ImportState(_ context.Context, _ resource.ImportStateRequest, resp *resource.ImportStateResponse) {
 	resp.Diagnostics.AddError("The balance needs no import", fmt.Sprintf(
-		"%s has no object in Kafka. Remove the import and apply: on a balanced cluster, that changes nothing.", typeName))
+		"%s has no object in Kafka. Remove the import and apply. "+
+			"On a balanced cluster, that changes nothing, unless write_rate_trigger has a value.", typeName))
 }
 
 // Delete changes nothing in Kafka. It names the throttle rates that an interrupted apply has left.

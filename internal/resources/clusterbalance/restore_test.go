@@ -253,3 +253,12 @@ func TestRestoreMovesNoEmptyPartition(t *testing.T) {
 		t.Error(w.summary(conditions{}).Detail())
 	}
 }
+
+func TestPlanAnnouncesNoRestoreThatKeepsAllLeaders(t *testing.T) {
+	c := hotBroker()
+	c.noted.Demotion = demotion{Brokers: []int32{2}, Orders: map[string]map[int32][]int32{"hot-00": {0: {1, 3, 2}}}}
+
+	if w := decided(t, c.read(defaults()), defaults()); len(w.moves) != 1 || w.restoresLeaders() {
+		t.Errorf("The plan has the moves %v, and says:\n%s", w.moves, w.summary(conditions{}).Detail())
+	}
+}

@@ -31,7 +31,7 @@ func TestTriggerEvensOutTheMeasuredRates(t *testing.T) {
 	c.expectNoWork(t, defaults())
 
 	const want = `Write rates of the leaders: Each broker leads these write rates, measured for 30 seconds. ` +
-		`For 12 partitions without growth in that time, the stored rate counts, with each log taken as at least six hours long.
+		`For 12 partitions without growth in that time, the table has the stored rate, averaged over at least six hours.
 
   broker     before      after
        1  6.0 KiB/s  2.0 KiB/s
@@ -429,4 +429,23 @@ func (c *busyCluster) peak(t *testing.T, g goal) (peak float64) {
 		peak = max(peak, l.led[id]/share)
 	}
 	return peak
+}
+
+func TestTriggerAsksNothingAboutKeptTopics(t *testing.T) {
+	c, g := hotBroker(), defaults()
+	c.topic("idle-06").configsErr, g.keep = kafkaapi.ErrNotAuthorized, []string{"idle-06"}
+
+	if said := c.apply(t, c.triggered, g).String(); strings.Contains(said, "do not change") || !slices.Contains(c.lookups, "34 first offsets") {
+		t.Errorf("After the lookups %q, the apply says:\n%s", c.lookups, said)
+	}
+}
+
+func TestTriggerLeavesATopicAloneWhoseConfigsFailOnce(t *testing.T) {
+	c := hotBroker()
+	a, w := c.applying(defaults()), decided(t, c.read(defaults()), defaults())
+	c.topic("hot-00").configsErr, w.topics[1].configsErr = kafkaapi.ErrNotAuthorized, kafkaapi.ErrNotAuthorized
+
+	if fixed := slices.Sorted(maps.Keys(a.fixedTopics(t.Context(), w))); !slices.Equal(fixed, []string{"hot-00", "hot-01"}) {
+		t.Errorf("The fixed topics are %v", fixed)
+	}
 }
