@@ -262,3 +262,16 @@ func TestPlanAnnouncesNoRestoreThatKeepsAllLeaders(t *testing.T) {
 		t.Errorf("The plan has the moves %v, and says:\n%s", w.moves, w.summary(conditions{}).Detail())
 	}
 }
+
+// Its new replicas would come first and lead at once, which can delete the records of a tiered topic.
+func TestRetiredBrokerGetsNoLeadersBack(t *testing.T) {
+	for _, down := range [][]int32{nil, {2}} {
+		c, _ := inMaintenance(t)
+		g := emptying(2)
+		c.volumes[4], c.down, g.MaxBytes = 100, down, 2*gib
+
+		if w := decided(t, c.read(g), g); w.loads()[1].after.Leaders > 0 || w.restore.waitReason != "" || w.restoresLeaders() {
+			t.Errorf("With %v down, the plan says:\n%s", down, w.summary(conditions{}).Detail())
+		}
+	}
+}
