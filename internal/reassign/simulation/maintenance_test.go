@@ -133,6 +133,7 @@ func (m *maintenance) step() {
 
 	shown, lists, leaders := plan.Diagnostics.String(), m.lists(), m.leaders()
 	isMaintenance := len(m.goal.demoted) > 0 || m.hasNotes() // other applies may spread empty partitions
+	needsCopies := strings.Contains(shown, "Apply copies") && m.needsCopies()
 	m.applyPlan(plan, r, 0)
 	if strings.Contains(shown, "restores leaders") {
 		m.counts["restores"]++
@@ -141,8 +142,7 @@ func (m *maintenance) step() {
 		m.counts["restores that wait"]++
 	}
 
-	// Only uneven bytes are a reason to move a replica.
-	if strings.Contains(shown, "Apply copies") && !strings.Contains(shown, "Apply copies 0 B") {
+	if needsCopies {
 		m.isDisturbed = true
 		m.finish()
 		return
@@ -161,6 +161,13 @@ func (m *maintenance) step() {
 	if next, _ := m.plan(); next.Action != acctest.NoOp {
 		m.violate("the plan after an apply is empty", next.Diagnostics.String())
 	}
+}
+
+// needsCopies reports whether the topics and their sizes alone need a copy. It plans a first apply, which has no notes. With a
+// demoted broker, that moves no empty partition just because leaders change.
+func (m *maintenance) needsCopies() bool {
+	plan := m.terraform.Plan(m.terraform.Resource("kafka_cluster_balance"), goal{demoted: []int32{0}}.values())
+	return strings.Contains(plan.Diagnostics.String(), "Apply copies")
 }
 
 // hasNotes reports whether private state has the orders from before a demotion.
