@@ -111,7 +111,7 @@ func (m *maintenance) disturb() {
 		m.partitions = slices.DeleteFunc(m.partitions, func(p *partition) bool { return p.topic == name })
 		delete(m.topics, name)
 		m.counts["deleted topics"]++
-	default:
+	case len(m.downBrokers()) < len(m.brokers):
 		m.createTopic()
 		m.counts["new topics"]++
 	}
