@@ -79,15 +79,15 @@ func (i identity) id() types.String {
 	return types.StringValue(i.Username.ValueString() + "|" + i.Mechanism.ValueString())
 }
 
-// asciiName warns of a user name outside ASCII. Kafka stores its credential, but the login fails as if the
-// password were wrong.
+// asciiName warns of a user name outside ASCII. Kafka stores its credential, but brokers parse only
+// ASCII names in the first message of a SCRAM login, so the login fails with every client.
 var asciiName shared.Rule = func(at path.Path, user string) diag.Diagnostic {
 	if !strings.ContainsFunc(user, func(r rune) bool { return r > unicode.MaxASCII }) {
 		return nil
 	}
 	return diag.NewAttributeWarningDiagnostic(at, "User name has characters outside ASCII", fmt.Sprintf(
-		`Kafka stores a credential for %q, but its Java client cannot log in with that name, and reports "invalid credentials". `+
-			"Choose a name with only ASCII characters.", user))
+		`Kafka stores a credential for %q, but clients cannot log in with that name, because brokers reject it during the login. `+
+			`The error can look like a wrong password ("invalid credentials"). Choose a name with only ASCII characters.`, user))
 }
 
 // Schema returns the attributes. They have the names and types of Mongey/kafka and armitageee/kafka,
