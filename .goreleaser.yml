@@ -90,6 +90,8 @@ release:
     name: terraform-provider-kafka
   # A published release cannot be replaced, only superseded: a person looks before the Registry takes it.
   draft: true
+  # A repeated release job would otherwise leave two drafts of one tag.
+  replace_existing_draft: true
   extra_files:
     - glob: terraform-registry-manifest.json
       name_template: "{{ .ProjectName }}_{{ .Version }}_manifest.json"
