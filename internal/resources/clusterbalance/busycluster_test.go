@@ -35,6 +35,8 @@ type busyCluster struct {
 	topicsErr, movesErr error
 	// events happen so long after since.
 	events map[time.Duration]func()
+	// afterLookups happen when the request for log ranges is that entry of lookups, counted from 1.
+	afterLookups map[int]func(*busyCluster)
 
 	// noted is the private state after the last apply. lookups has each request for offsets.
 	noted   private

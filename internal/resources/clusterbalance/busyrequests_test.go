@@ -53,6 +53,9 @@ func (c *busyCluster) DescribeConfigs(_ context.Context, entities []kafkaapi.Ent
 
 func (c *busyCluster) LogRanges(context.Context, []kafkaapi.TopicDescription) map[kafkaapi.Replica]kafkaapi.LogRange {
 	c.lookups = append(c.lookups, "ranges")
+	if event, isDue := c.afterLookups[len(c.lookups)]; isDue {
+		event(c)
+	}
 	return nil
 }
 

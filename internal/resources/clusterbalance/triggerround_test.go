@@ -270,10 +270,11 @@ func TestTriggerAddsNoFinding(t *testing.T) {
 }
 
 func TestFailedReadingOfRatesChangesNothing(t *testing.T) {
-	const during, after = 12 * time.Second, 30*time.Second + 150*time.Millisecond
+	// A measurement has seven readings. Their times depend on the jitter of the pauses before them.
+	const during, after = 3, 7
 
 	for name, tt := range map[string]struct {
-		at   time.Duration
+		at   int
 		fail func(*busyCluster)
 		want []string
 	}{
@@ -295,7 +296,7 @@ func TestFailedReadingOfRatesChangesNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := hotBroker()
-			c.events = map[time.Duration]func(){tt.at: func() { tt.fail(c) }}
+			c.afterLookups = map[int]func(*busyCluster){tt.at: tt.fail}
 
 			c.apply(t, c.triggered, defaults()).expect(t, append(tt.want, "did not use the write rates", "this one is used up")...)
 			c.expectHot(t, 6, 0, 0)
