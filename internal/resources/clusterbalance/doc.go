@@ -25,6 +25,7 @@
 //	shortfalls.go  the parts of the goal that are not reached, with their reasons
 //	checks.go      the problems that stop a plan or an apply
 //	summary.go     the one warning of a plan
+//	brokerstop.go  its paragraphs about the partitions that need a demoted broker
 //	apply.go       moves replicas with the executor, and elects leaders
 //	outcomes.go    joins the errors and warnings of the executor's jobs
 //

@@ -220,7 +220,6 @@ func (w *work) notes(c conditions) (notes []string) {
 	notes = append(notes, w.relievedDisks()...)
 
 	var unknownSizes, foreign, followed int64
-	var lastCopies []string
 	for p := range w.partitions {
 		if w.follows(p) {
 			followed++
@@ -229,9 +228,6 @@ func (w *work) notes(c conditions) (notes []string) {
 		}
 		if p.size < 0 {
 			unknownSizes++
-		}
-		if w.isDemoted(w.nextLeader(p)) && !slices.ContainsFunc(w.next(p), func(id int32) bool { return w.mayLead(p, id) }) {
-			lastCopies = append(lastCopies, p.String())
 		}
 	}
 
@@ -247,11 +243,7 @@ func (w *work) notes(c conditions) (notes []string) {
 			"Apply waits for them, and leaves their throttle. The table leaves out what the apply does with them afterwards.",
 			display.Count(followed, "partition")))
 	}
-	if len(lastCopies) > 0 {
-		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s without a healthy replica on another broker "+
-			"that may lead: %s. These partitions go offline if their broker stops before another replica is in sync.",
-			display.Count(len(lastCopies), "partition"), display.Names(lastCopies)))
-	}
+	notes = append(notes, w.harmsOfAStop()...)
 	if absent := w.absentBrokers(); len(absent) > 0 {
 		notes = append(notes, fmt.Sprintf("The configuration names %s, which the cluster shows neither as live nor with "+
 			"replicas. Remove the ID of a broker that you have retired, and correct any other.", brokerList(absent)))
