@@ -20,7 +20,9 @@ import (
 
 // With ZooKeeper, the other brokers answer NOT_CONTROLLER, which is not the reason of the failure.
 func TestSilentControllerIsNamed(t *testing.T) {
-	t.Parallel()
+	cluster := testbed.Shared(t)
+	expectNoNewGoroutines(t) // not in the subtests, which would find those of each other
+
 	for key, send := range map[kmsg.Key]func(context.Context, *Client) error{
 		kmsg.ListPartitionReassignments: func(ctx context.Context, c *Client) error {
 			_, err := c.AllReassignments(ctx)
@@ -36,7 +38,8 @@ func TestSilentControllerIsNamed(t *testing.T) {
 	} {
 		t.Run(key.Name(), func(t *testing.T) {
 			t.Parallel()
-			client, _, recorder := recordedClient(t, 5*time.Second)
+			recorder := testbed.Record(t, cluster)
+			client := plainClient(t, Options{BootstrapServers: recorder.BootstrapServers(), RequestTimeout: 5 * time.Second})
 			defer recorder.Intercept(silentController(key))()
 
 			err := send(testContext(t), client)

@@ -36,15 +36,20 @@ func TestMain(m *testing.M) { testbed.Main(m) }
 // newTestClient returns a client and checks that it leaves no goroutine.
 func newTestClient(t *testing.T, opts Options) *Client {
 	t.Helper()
+	expectNoNewGoroutines(t)
+	return plainClient(t, opts)
+}
+
+// expectNoNewGoroutines checks that none is left after the test, its subtests and the clean-ups that it adds later.
+// It sees the whole process, so no other test may start goroutines at the same time.
+func expectNoNewGoroutines(t *testing.T) {
+	t.Helper()
 	before := goleak.IgnoreCurrent()
-	c := NewClient(opts)
 	t.Cleanup(func() {
-		_ = c.Close()
 		goleak.VerifyNone(t, before,
 			// A recorder that listens again outlives the client.
 			goleak.IgnoreAnyFunction("github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed.(*brokerProxy).accept"))
 	})
-	return c
 }
 
 // plainClient returns a client without the check for goroutines, for tests that start other clients
