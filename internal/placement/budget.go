@@ -195,6 +195,16 @@ func (r *rebalancer) bytesToCopy(before, after Assignment) (sum int64) {
 	return sum
 }
 
+// copiesData reports whether after has a new replica of a partition that is not known to be empty.
+func (r *rebalancer) copiesData(before, after Assignment) bool {
+	for p := range before {
+		if r.sizes[p] != 0 && copies(before[p], after[p]) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // sameBrokers reports whether after has no new replica.
 func sameBrokers(before, after Assignment) bool {
 	return slices.EqualFunc(before, after, func(x, y []int32) bool { return copies(x, y) == 0 })

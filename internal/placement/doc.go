@@ -96,6 +96,8 @@
 //  4. If the result copies more than MaxBytes, only a part of it is taken (budget.go).
 //  5. The order of the lists takes the leaders from demoted brokers, spreads those of each topic,
 //     and evens their numbers and then their bytes (leaderorder.go, with the chains of leaders.go).
+//     Without a copy of data or a demotion, a repair with the smallest partitions replaces that if it
+//     is enough (leaderrepair.go). It exchanges no leaders for their bytes.
 //  6. If the call has work by now, empty partitions even out the counts (counts.go, only with
 //     NegligibleBytes).
 //  7. If the call has work and knows rates, busy replicas move for a few more copies (ratemoves.go),

@@ -8,25 +8,31 @@ import (
 	"slices"
 )
 
-// choosePreferredLeaders returns next with the preferred leaders first. If no replica has moved, a
-// list changes only for a demotion or for a clearly better result.
+// choosePreferredLeaders returns next with the preferred leaders first. Without a copy of data or a
+// demotion, lists change only for a clearly better result, and as few as that needs.
 func (r *rebalancer) choosePreferredLeaders(current, next Assignment) Assignment {
-	next = r.withFitLeaders(current, next)
+	fit := r.withFitLeaders(current, next)
 	if r.options.Scope != Everything {
-		return next
+		return fit
 	}
 
-	l := r.leadershipOf(next)
-	if !next.Equal(current) {
+	l := r.leadershipOf(fit)
+	if r.copiesData(current, next) || !fit.Equal(next) {
 		l = l.evened()
 	}
 
+	// The large reorder decides whether there is work, so the repair gives no settled cluster a plan.
 	for !l.isTolerable() || l.crowding() > 0 || l.isLopsided() {
 		evened := l.evened()
 		if !evened.isBetter(l) {
 			break
 		}
-		l = evened
+
+		if repaired := l.repaired(); repaired.canReplace(evened, l) {
+			l = repaired
+		} else {
+			l = evened
+		}
 	}
 	return l.lists
 }
@@ -113,7 +119,7 @@ func (l *leadership) isBetter(before *leadership) bool {
 func (l *leadership) evened() *leadership {
 	l = l.clone()
 	for topic := range l.partitions {
-		l.spreadTopic(topic)
+		l.spreadTopic(topic, l.partitions[topic])
 	}
 	l.evenTotals(usualSlack, anyGain)
 

@@ -100,14 +100,14 @@ func (l *leadership) crowding() int {
 }
 
 // spreadTopic takes leaders from the brokers that are above the limit of the topic, until no chain of
-// handovers leads from one of them to a broker with at least two less.
-func (l *leadership) spreadTopic(topic int) {
+// handovers of the offered partitions leads from one of them to a broker with at least two less.
+func (l *leadership) spreadTopic(topic int, offered []int) {
 	above := func(b int) int { return l.aboveShare(b, topic) }
 	if !slices.ContainsFunc(l.shares.brokers, func(b int) bool { return above(b) > usualSlack }) {
 		return
 	}
 
-	l.offer(l.partitions[topic])
+	l.offer(offered)
 	for changed := true; changed; {
 		changed = false
 		for _, from := range l.shares.brokers {
@@ -152,7 +152,12 @@ const (
 
 // evenTotals hands over leaders until no chain within the slack gains more than the given price.
 func (l *leadership) evenTotals(slack int, gain float64) {
-	l.offer(slices.Concat(l.partitions...))
+	l.evenTotalsWith(slices.Concat(l.partitions...), slack, gain)
+}
+
+// evenTotalsWith is evenTotals with only the offered partitions.
+func (l *leadership) evenTotalsWith(offered []int, slack int, gain float64) {
+	l.offer(offered)
 	for l.unload(slack, gain) { // a handover can make room in a topic for a broker that was stuck
 	}
 }
