@@ -20,7 +20,7 @@ import (
 )
 
 // busyCluster has topics with write rates. busyrequests_test.go has its answers. It reorders lists at once, and its first
-// replica in sync leads unless described.leaders has another.
+// replica in sync leads unless described.leaders has another, or keepsLeaders is set.
 type busyCluster struct {
 	Kafka
 	// described has the brokers.
@@ -30,6 +30,8 @@ type busyCluster struct {
 	since time.Time
 	// firstOffsets has the first offset of all logs on a broker. The lookup fails for a negative one.
 	firstOffsets map[int32]int64
+	// keepsLeaders: as in Kafka, a leader stays after a reorder until the next election.
+	keepsLeaders bool
 	// hangs: no lookup gets an answer. topicsErr fails the list of the topics, and movesErr each move.
 	hangs               bool
 	topicsErr, movesErr error
@@ -54,6 +56,8 @@ type busyTopic struct {
 	configs               []kafkaapi.Config
 	configsErr, lookupErr error
 	moving                map[int32]kafkaapi.Reassignment
+	// formerLeaders have stayed after a reorder, by partition.
+	formerLeaders map[int32]int32
 }
 
 func (t *busyTopic) sizeAfter(partition int, growth time.Duration) int64 {
@@ -95,6 +99,9 @@ func (c *busyCluster) reading() reading {
 	for _, t := range c.topics {
 		d := c.described
 		d.lists, d.moving = t.lists, t.moving
+		if c.keepsLeaders {
+			d.leaders = t.formerLeaders
+		}
 		described := d.reading().Topics[0]
 		described.Name = t.name
 		r.Topics, r.Moving[t.name], r.configs[t.name] = append(r.Topics, described), t.moving, kafkaapi.EntityConfigs{Err: t.configsErr}

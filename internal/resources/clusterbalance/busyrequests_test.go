@@ -132,19 +132,33 @@ func (c *busyCluster) ReassignKeepingCounts(_ context.Context, replicas map[stri
 			if c.movesErr != nil {
 				errs = kafkaapi.SetPartition(errs, topic, p, c.movesErr)
 			} else {
-				c.topic(topic).lists[p] = list
+				c.topic(topic).reorder(p, list)
 			}
 		}
 	}
 	return errs
 }
 
-// ElectPreferredLeaders is only asked for the partitions of described.leaders, and rejects them.
+func (t *busyTopic) reorder(partition int32, list []int32) {
+	if t.formerLeaders == nil {
+		t.formerLeaders = map[int32]int32{}
+	}
+	t.formerLeaders[partition] = cmp.Or(t.formerLeaders[partition], t.lists[partition][0])
+	t.lists[partition] = list
+}
+
+// ElectPreferredLeaders rejects the partitions of described.leaders. It gets others only with keepsLeaders.
 func (c *busyCluster) ElectPreferredLeaders(_ context.Context, of kafkaapi.TopicPartitions) (errs map[string]map[int32]error, _ error) {
 	for topic, partitions := range of {
 		for _, p := range partitions {
-			errs = kafkaapi.SetPartition(errs, topic, p, kafkaapi.ErrPreferredLeaderNotAvailable)
+			if c.keepsLeaders {
+				delete(c.topic(topic).formerLeaders, p)
+			} else {
+				errs = kafkaapi.SetPartition(errs, topic, p, kafkaapi.ErrPreferredLeaderNotAvailable)
+			}
 		}
 	}
 	return errs, nil
 }
+
+func (c *busyCluster) AwaitPreferredLeaders(context.Context, kafkaapi.TopicPartitions) {}

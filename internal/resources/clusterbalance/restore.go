@@ -47,6 +47,7 @@ func (w *work) findRestore() restore {
 		switch order := w.demotion.Orders[p.topic.Name][p.Partition]; {
 		case !placement.SameSet(order, p.target) || !w.mayChange(p) || w.isCordoned(order):
 		case slices.Contains(w.goal.toEmpty, order[0]): // the copy that takes its place would lead at once
+		case w.isDemoted(order[0]) && w.holds[p] != notHeld: // the planner would not demote it again
 		case p.isHealthy(order[0]):
 			orders[p] = order
 		case slices.Contains(returning, order[0]):

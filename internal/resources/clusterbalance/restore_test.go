@@ -275,3 +275,45 @@ func TestRetiredBrokerGetsNoLeadersBack(t *testing.T) {
 		}
 	}
 }
+
+// Broker 3 cannot be emptied without a fourth broker, so all lists are held, and the planner leaves them as it gets them.
+func TestRestorePutsNoDemotedBrokerFirstInAHeldList(t *testing.T) {
+	c := hotBroker()
+	c.keepsLeaders = true
+	first := c.lists()
+	c.apply(t, c.applying, demoting(1)).expect(t)
+	c.apply(t, c.applying, demoting(1, 2)).expect(t)
+
+	g := demoting(2)
+	g.toEmpty = []int32{3}
+	c.apply(t, c.applying, g).expect(t)
+	c.expectHot(t, 6, 0, 0)
+	c.expectNoWork(t, g)
+	for _, topic := range c.topics {
+		if topic.lists[0][0] == 2 {
+			t.Errorf("%s has the lists %v", topic.name, topic.lists)
+		}
+	}
+
+	t.Log("The notes of these lists stay for the return of that broker.")
+	c.apply(t, c.applying, defaults()).expect(t)
+	c.expectLists(t, first)
+}
+
+// Broker 1 leads larger partitions than the others, which a large reorder would exchange.
+func TestNewTopicDoesNotSpoilTheRestore(t *testing.T) {
+	c := hotBroker()
+	c.topics[0].sizes[0] = 3 * gib
+	c.topics[12].sizes[0] = gib / 4
+	first := c.lists()
+	c.apply(t, c.applying, demoting(2)).expect(t)
+
+	lists := [][]int32{{3, 1, 2}, {3, 2, 1}, {3, 1, 2}, {3, 2, 1}, {1, 2, 3}, {2, 1, 3}}
+	c.topics = append(c.topics, &busyTopic{name: "new", lists: lists, sizes: make([]int64, 6), rates: make([]float64, 6)})
+	c.apply(t, c.applying, demoting(2)).expect(t)
+	c.apply(t, c.applying, defaults()).expect(t)
+	c.expectNoWork(t, defaults())
+
+	c.topics = c.topics[:18]
+	c.expectLists(t, first)
+}
