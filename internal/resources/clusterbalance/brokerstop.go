@@ -6,15 +6,20 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 // harmsOfAStop names the partitions that suffer if the demoted brokers stop after the apply.
 func (w *work) harmsOfAStop() (notes []string) {
-	var lastCopies []string
+	var lastCopies, belowMinimum []string
 	for p := range w.partitions {
-		if w.isDemoted(w.nextLeader(p)) && !slices.ContainsFunc(w.next(p), func(id int32) bool { return w.mayLead(p, id) }) {
+		switch {
+		case w.isDemoted(w.nextLeader(p)) && !slices.ContainsFunc(w.next(p), func(id int32) bool { return w.mayLead(p, id) }):
 			lastCopies = append(lastCopies, p.String())
+		case w.needsDemotedReplica(p):
+			belowMinimum = append(belowMinimum, p.String())
 		}
 	}
 
@@ -23,5 +28,24 @@ func (w *work) harmsOfAStop() (notes []string) {
 			"that may lead: %s. These partitions go offline if their broker stops before another replica is in sync.",
 			display.Count(len(lastCopies), "partition"), display.Names(lastCopies)))
 	}
+	if len(belowMinimum) > 0 {
+		notes = append(notes, fmt.Sprintf("If all demoted brokers stop, producers with acks=all fail in %s, because the other "+
+			"brokers have fewer replicas in sync than min.insync.replicas: %s. Before the stop, wait until enough of these "+
+			"replicas are in sync. If a partition has too few of them, add one.",
+			display.Count(len(belowMinimum), "partition"), display.Names(belowMinimum)))
+	}
 	return notes
+}
+
+// needsDemotedReplica reports whether a demoted broker is in sync after the apply, and the others are fewer than
+// min.insync.replicas. It returns false if that minimum is unknown.
+func (w *work) needsDemotedReplica(p *partition) bool {
+	inSync := placement.Added(p.unhealthy, p.Replicas)
+	if !p.isMoving || w.awaits(p) {
+		inSync = slices.DeleteFunc(slices.Clone(w.next(p)), func(id int32) bool { return !p.endsHealthy(id) })
+	}
+
+	others := placement.Added(w.goal.Demoted, inSync)
+	minimum, isKnown := configset.Integer(p.topic.minInSync.Value)
+	return isKnown && len(others) < len(inSync) && int64(len(others)) < minimum
 }

@@ -228,9 +228,10 @@ func (c *cluster) findUnknownLoads() {
 }
 
 func (t *topic) setConfigs(described kafkaapi.EntityConfigs) {
-	own := described.OwnValues()
-	t.ownConfigs = own
-	t.hasLeftThrottle = throttle.LeftOn(own, func(p int32) bool { _, isMoving := t.Moving[p]; return isMoving })
+	if !t.isKept { // the throttle of a kept topic is no work of the balance
+		t.ownConfigs = described.OwnValues()
+		t.hasLeftThrottle = throttle.LeftOn(t.ownConfigs, func(p int32) bool { _, isMoving := t.Moving[p]; return isMoving })
+	}
 
 	t.minInSync, _ = kafkaapi.FindConfig(described.Configs, keyMinInSync) // a cluster without this config has no minimum
 

@@ -10,11 +10,11 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 const keyMinInSync = "min.insync.replicas"
@@ -24,7 +24,8 @@ type reading struct {
 	overview.Snapshot
 	// hidden are the topics that brokers store and the principal may not describe.
 	hidden []string
-	// configs has the throttled replicas and min.insync.replicas of the topics that may change, by name.
+	// configs has the throttled replicas and min.insync.replicas of the topics that may change, and of those with a
+	// replica on a demoted broker, by name.
 	configs map[string]kafkaapi.EntityConfigs
 
 	awaited kafkaapi.Awaited
@@ -63,7 +64,7 @@ func readRest(ctx context.Context, kafka Kafka, snapshot overview.Snapshot, g go
 	r := reading{Snapshot: snapshot, awaited: kafka.Awaited(), elects: abilities.ElectsLeaders}
 	r.hidden = readHidden(ctx, kafka, snapshot)
 	// The throttles come last. If a reassignment ends in between, they do not look as if they had been forgotten.
-	r.configs = readConfigs(ctx, kafka, snapshot.Topics, g.keep)
+	r.configs = readConfigs(ctx, kafka, snapshot.Topics, g)
 
 	c := newCluster(r, g.keep)
 	c.demotion = e.demotion
@@ -89,12 +90,12 @@ func readHidden(ctx context.Context, kafka Kafka, snapshot overview.Snapshot) (h
 	return hidden
 }
 
-func readConfigs(
-	ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescription, keep configset.Globs,
-) map[string]kafkaapi.EntityConfigs {
+func readConfigs(ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescription, g goal) map[string]kafkaapi.EntityConfigs {
+	isOnDemoted := func(p kafkaapi.PartitionDescription) bool { return placement.HasAny(p.Replicas, g.Demoted) }
+
 	var entities []kafkaapi.Entity
 	for _, t := range topics {
-		if !keep.Match(t.Name) {
+		if !g.keep.Match(t.Name) || slices.ContainsFunc(t.Partitions, isOnDemoted) {
 			entities = append(entities, kafkaapi.Topic(t.Name))
 		}
 	}
