@@ -175,14 +175,20 @@ func (m *TrafficMeter) Traffic() Traffic {
 type recordSizes struct {
 	ofPartitions map[PartitionID]change
 	ofTopics     map[string]change
+	// ofPurged has the growth in the intervals in which a log has lost records and has not shrunk. DeleteRecords moves
+	// the first offset at once, but frees only whole segments. A deleted segment can make this sum too low.
+	ofPurged map[PartitionID]change
 }
 
 func (m *TrafficMeter) recordSizes() recordSizes {
-	sizes := recordSizes{ofPartitions: map[PartitionID]change{}, ofTopics: map[string]change{}}
+	sizes := recordSizes{ofPartitions: map[PartitionID]change{}, ofTopics: map[string]change{}, ofPurged: map[PartitionID]change{}}
 	for _, i := range m.intervals {
 		for id, c := range i.changes {
-			if c.hasBytes && c.hasRecords {
+			switch {
+			case c.hasRecords && c.hasBytes:
 				sizes.ofPartitions[id], sizes.ofTopics[id.Topic] = sizes.ofPartitions[id].plus(c), sizes.ofTopics[id.Topic].plus(c)
+			case c.hasRecords && c.bytes >= 0:
+				sizes.ofPurged[id] = sizes.ofPurged[id].plus(c)
 			}
 		}
 	}
@@ -194,10 +200,10 @@ func (c change) plus(more change) change {
 }
 
 // of returns the bytes of one new record of a partition, or 0 if nothing shows them. The stored records come last,
-// because compaction leaves gaps between their offsets.
+// because compaction leaves gaps between their offsets, and purged records still count in the size.
 func (s recordSizes) of(id PartitionID, log leaderLog) float64 {
 	stored := change{bytes: log.bytes, records: log.End - log.Start}
-	for _, c := range []change{s.ofPartitions[id], s.ofTopics[id.Topic], stored} {
+	for _, c := range []change{s.ofPartitions[id], s.ofPurged[id], s.ofTopics[id.Topic], stored} {
 		if c.bytes > 0 && c.records > 0 {
 			return float64(c.bytes) / float64(c.records)
 		}

@@ -69,6 +69,40 @@ func TestWriteRates(t *testing.T) {
 	}
 }
 
+// DeleteRecords moves the first offset, and the deleted records stay in the size of the log until their segment goes.
+func TestWriteRatesOfPurgedLogs(t *testing.T) {
+	for name, c := range map[string]struct {
+		states []logState
+		want   float64
+	}{
+		"in every interval":     {[]logState{{1, 9000, 898, 900}, {1, 9100, 908, 910}, {1, 9400, 938, 940}}, 200},
+		"a segment goes":        {[]logState{{1, 9000, 898, 900}, {1, 9100, 908, 910}, {1, 50, 938, 940}}, 200},
+		"offsets that lag":      {[]logState{{1, 9000, 898, 900}, {1, 9200, 900, 901}, {1, 9200, 918, 920}}, 100},
+		"no record is left":     {[]logState{{1, 9000, 900, 900}, {1, 9100, 910, 910}}, 100},
+		"an exact interval":     {[]logState{{1, 9000, 0, 900}, {1, 9100, 0, 910}, {1, 9110, 29, 940}}, 200},
+		"shrunk in all of them": {[]logState{{1, 9000, 0, 900}, {1, 8000, 120, 920}, {1, 7000, 240, 940}}, 200},
+	} {
+		meter, _ := measure(c.states...)
+		if got := meter.Traffic()[PartitionID{"orders", 0}]; got != c.want {
+			t.Errorf("%s: %v bytes per second, want %v", name, got, c.want)
+		}
+	}
+}
+
+// Other producers may write the other partitions, with other sizes.
+func TestPurgedLogComesBeforeItsTopic(t *testing.T) {
+	purged, other := PartitionID{"orders", 0}, PartitionID{"orders", 1}
+	meter := TrafficMeter{intervals: []interval{{changes: map[PartitionID]change{
+		purged: {bytes: 100, records: 10, hasRecords: true},
+		other:  {bytes: 500, records: 10, hasRecords: true, hasBytes: true},
+	}}}}
+
+	sizes := meter.recordSizes()
+	if own, ofTopic := sizes.of(purged, leaderLog{}), sizes.of(PartitionID{"orders", 2}, leaderLog{}); own != 10 || ofTopic != 50 {
+		t.Errorf("A record has %v bytes in the purged log, and %v in one without growth", own, ofTopic)
+	}
+}
+
 func TestRatesAreThoseOfTheLastHalfMinute(t *testing.T) {
 	states := []logState{{1, 0, 0, 0}}
 	for i := range int64(40) {

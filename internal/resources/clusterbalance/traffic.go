@@ -24,7 +24,7 @@ const (
 	lookupTimeout = 10 * time.Second
 
 	measuringTime = 30 * time.Second
-	// readingInterval is short, because the meter needs an interval in which a log has lost no records.
+	// readingInterval is short, because the meter needs an interval in which a log has lost no segment.
 	readingInterval = 5 * time.Second
 
 	// hotFactor times its share is the most that a broker leads without being hot. Two measurements can differ by almost
