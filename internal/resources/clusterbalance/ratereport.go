@@ -178,7 +178,8 @@ func (t *triggered) whyLeftOut(p *partition, after ledRates) string {
 	case len(beginLater) > 0:
 		return fmt.Sprintf("Its first offset is later on %s than on the leader, so records may be missing there. "+
 			"Give write_rate_trigger a new value in two minutes, because brokers delete old records at different times. "+
-			`If the offset stays later, follow the guide "Copy a follower again".`, brokerList(beginLater))
+			"Even a healthy follower can stay later for hours. "+
+			`Follow the guide "Copy a follower again" only for a broker that has had a shorter retention.`, brokerList(beginLater))
 	}
 	return fmt.Sprintf("The provider could not compare its first offset on %s with that of the leader.", brokerList(others))
 }

@@ -48,6 +48,15 @@ func TestTriggerEvensOutTheMeasuredRates(t *testing.T) {
 	}
 }
 
+// A new order alone changes no leader, and the report has those after the election.
+func TestTriggerElectsItsLeaders(t *testing.T) {
+	c := hotBroker()
+	c.keepsLeaders = true
+
+	c.apply(t, c.triggered, defaults()).expect(t, "1  6.0 KiB/s  2.0 KiB/s", "3      0 B/s  2.0 KiB/s")
+	c.expectNoWork(t, defaults())
+}
+
 // The meter of status -watch forgets the readings before the last half minute.
 func TestTriggerCountsABurstInTheFirstSeconds(t *testing.T) {
 	c := hotBroker()
@@ -172,7 +181,10 @@ func TestTriggerElectsNoFollowerThatMayLackRecords(t *testing.T) {
 		"the same offset": {map[int32]int64{1: 7, 2: 7, 3: 7}, []int{2, 2, 2}, nil},
 		"a later offset": {
 			map[int32]int64{3: 1}, []int{3, 3, 0},
-			[]string{"Broker 1 stays above", "Broker 2 stays above", "later on broker 3", "in two minutes", "Copy a follower again"},
+			[]string{
+				"Broker 1 stays above", "Broker 2 stays above", "later on broker 3", "in two minutes",
+				"healthy follower can stay later for hours", `"Copy a follower again" only for a broker that has had a shorter retention`,
+			},
 		},
 		"an unknown offset": {
 			map[int32]int64{3: -1}, []int{3, 3, 0},
