@@ -29,8 +29,9 @@ var rebalanceCluster = pureFunction{
 			"ones, which keeps the numbers of replicas even. If racks, the options or large partitions prevent a result within " +
 			"`tolerance`, replicas move only if the load of a broker changes by more than `tolerance`.\n\n" +
 			"Moves put at most its even share of a topic's replicas on a broker, rounded up, plus one, as far as racks and `tolerance` " +
-			"allow. The same limit applies to the leaders of a topic, as far as its replicas and `tolerance` allow. Whenever leaders " +
-			"change, the function also evens out the bytes that each broker leads. A change of leaders copies no data.\n\n" +
+			"allow. The same limit applies to the leaders of a topic, as far as its replicas and `tolerance` allow. Only a " +
+			"[large reorder](../resources/cluster_balance.md#which-leaders-change) also evens out the bytes that each broker leads. " +
+			"A change of leaders copies no data.\n\n" +
 			"Replicas on brokers that are not listed move to listed ones. This empties a broker before you remove it. Brokers that are down keep their " +
 			"replicas if you list them.\n\n" +
 			"Each partition stays on as many racks as before. If all brokers have a rack, replicas in the same rack move if another rack has none.\n\n" +

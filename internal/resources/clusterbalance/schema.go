@@ -66,7 +66,8 @@ func (r *Resource) Schema(ctx context.Context, _ resource.SchemaRequest, resp *r
 				"unless it also has one on a broker of `brokers_to_empty`. Then both replicas move."),
 			"demoted": brokerSet("IDs of brokers that give their leaders to other healthy replicas. No data is copied for this. " +
 				"A partition keeps its leader if it matches `keep`, has a replica on a cordoned broker, or has a reassignment " +
-				"that the balance does not wait for. When you remove an ID, the leaders from before the demotion return."),
+				"that the balance does not wait for. When you remove an ID, the leaders from before the demotion return, " +
+				"with [some exceptions](../guides/maintain-a-broker.md#how-the-leaders-come-back)."),
 			"keep": schema.SetAttribute{
 				ElementType: types.StringType,
 				Optional:    true,
