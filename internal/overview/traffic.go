@@ -171,8 +171,9 @@ func (m *TrafficMeter) Traffic() Traffic {
 	return traffic
 }
 
-// recordSizes has the growth of logs that have lost no records.
+// recordSizes has the growth of logs, from which the size of a record follows.
 type recordSizes struct {
+	// ofPartitions and ofTopics have the intervals in which a log has lost no records.
 	ofPartitions map[PartitionID]change
 	ofTopics     map[string]change
 	// ofPurged has the growth in the intervals in which a log has lost records and has not shrunk. DeleteRecords moves

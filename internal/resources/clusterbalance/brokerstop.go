@@ -31,7 +31,7 @@ func (w *work) harmsOfAStop() (notes []string) {
 	if len(belowMinimum) > 0 {
 		notes = append(notes, fmt.Sprintf("If all demoted brokers stop, producers with acks=all fail in %s, because the other "+
 			"brokers have fewer replicas in sync than min.insync.replicas: %s. Before the stop, wait until enough of these "+
-			"replicas are in sync. If a partition has too few of them, add one.",
+			"replicas are in sync. If a partition has too few replicas, add more.",
 			display.Count(len(belowMinimum), "partition"), display.Names(belowMinimum)))
 	}
 	return notes
