@@ -49,7 +49,11 @@ func (r *rebalancer) smallestFirst(partitions []int) (parts [][]int) {
 // canReplace reports whether a repair is enough. Otherwise the reorder is a large one, which also evens
 // out the bytes. Both leaderships are made from before.
 func (l *leadership) canReplace(evened, before *leadership) bool {
-	return l.isTolerable() && l.isBetter(before) && l.handsOverLittle(before) && (!l.isLopsided() || evened.isLopsided())
+	// One huge partition makes each order lopsided. That must not leave a broker with only the smallest
+	// partitions if it needs most of its leaders, as after a demotion.
+	mayBeLopsided := evened.isLopsided() && before.totals.deviation() <= l.facts.options.Tolerance+lopsidedMargin
+
+	return l.isTolerable() && l.isBetter(before) && l.handsOverLittle(before) && (mayBeLopsided || !l.isLopsided())
 }
 
 // handsOverLittle reports whether the partitions with a new leader have at most a tenth of the bytes that

@@ -152,6 +152,11 @@ func TestLargeReorderEvensOutTheBytes(t *testing.T) {
 			}
 			s.addCrowded()
 		},
+		"a broker with few leaders beside a huge partition": func(s *leaderScene) {
+			s.topics["topic-05"].Sizes[0] = 10_000
+			s.add(18, 1, 1)
+			s.add(18, 1, 2)
+		},
 		"a copy of data":         func(s *leaderScene) { s.addOnRetiredBroker(1) },
 		"a copy of unknown size": func(s *leaderScene) { s.addOnRetiredBroker(-1) },
 		"a demotion": func(s *leaderScene) {
