@@ -2,7 +2,10 @@
 
 package placement
 
-import "sort"
+import (
+	"slices"
+	"sort"
+)
 
 // repaired returns a copy with each topic within its limit and the totals within the tolerance, as far
 // as the usual slack allows. It hands over the smallest partitions that it can, because the leaders of
@@ -51,7 +54,8 @@ func (r *rebalancer) smallestFirst(partitions []int) (parts [][]int) {
 func (l *leadership) canReplace(evened, before *leadership) bool {
 	// One huge partition makes each order lopsided. That must not leave a broker with only the smallest
 	// partitions if it needs most of its leaders, as after a demotion.
-	mayBeLopsided := evened.isLopsided() && before.totals.deviation() <= l.facts.options.Tolerance+lopsidedMargin
+	needsMost := func(b int) bool { return -before.totals.offset(b, 0) > l.facts.options.Tolerance+lopsidedMargin }
+	mayBeLopsided := evened.isLopsided() && !slices.ContainsFunc(l.shares.brokers, needsMost)
 
 	return l.isTolerable() && l.isBetter(before) && l.handsOverLittle(before) && (mayBeLopsided || !l.isLopsided())
 }

@@ -120,6 +120,10 @@ func TestRepairHandsOverOnlyTheSmallestPartitions(t *testing.T) {
 			s.add(1, 190, 1)
 		}, []int64{55, 55}},
 		"a move of an empty partition": {func(s *leaderScene) { s.addOnRetiredBroker(0) }, []int64{0}},
+		"a large new topic beside a huge partition": {func(s *leaderScene) {
+			s.topics["topic-05"].Sizes[0] = 10_000
+			s.topics["new"] = ledBy(0, slices.Repeat([]int32{3}, 12)...)
+		}, make([]int64, 7)},
 		"bytes that stay lopsided in any order": {func(s *leaderScene) {
 			s.topics["topic-05"].Sizes[0] = 10_000
 			s.addCrowded()
