@@ -31,6 +31,10 @@ type leaderCall struct {
 
 // askLeaders requests the offsets of the topics that have a time, from all leaders at once.
 func (c *Leaders) askLeaders(ctx context.Context, topics []TopicDescription, times map[string]int64) map[int32]*leaderCall {
+	return askEach(ctx, lookupsByLeader(topics, times), c.askLeader)
+}
+
+func lookupsByLeader(topics []TopicDescription, times map[string]int64) map[int32][]lookup {
 	byLeader := map[int32][]lookup{}
 	for _, topic := range topics {
 		at, asked := times[topic.Name]
@@ -40,7 +44,7 @@ func (c *Leaders) askLeaders(ctx context.Context, topics []TopicDescription, tim
 			}
 		}
 	}
-	return askEach(ctx, byLeader, c.askLeader)
+	return byLeader
 }
 
 // askEach sends each broker its lookups, all at once.
@@ -170,60 +174,51 @@ func listOffsetsMessage(r *sarama.OffsetRequest) transport.Message[*sarama.Offse
 	return newMessage(opListOffsets, send, throttle)
 }
 
-// askSpecial is askLeaders for a special timestamp. It sends frames, because sarama does not have their version.
+// askSpecial is askLeaders for a special timestamp.
 func (c *Leaders) askSpecial(ctx context.Context, topics []TopicDescription, at int64, version int16) map[int32]*leaderCall {
-	calls := map[int32]*leaderCall{}
-
-	var sending sync.WaitGroup
-	for leader, request := range specialRequests(topics, at) {
-		call := &leaderCall{err: c.silenceOf(leader)}
-		calls[leader] = call
-		if call.err != nil {
-			continue
-		}
-
-		sending.Go(func() {
-			message := newFrame[*kmsg.ListOffsetsResponse](opListOffsets, request)
-			message.MaxVersion = version
-			response, err := c.transport.Send(ctx, transport.Request[*kmsg.ListOffsetsResponse]{
-				Message: message, MinVersion: version, To: transport.ToBroker(leader), Entities: len(request.Topics),
-			})
-			if call.err = err; err == nil {
-				call.response = asSarama(response)
-			} else if at == earliestLocal || at == logMaxTimestamp {
-				c.noteSilence(leader, err)
-			}
-		})
-	}
-	sending.Wait()
-	return calls
+	return c.askEachSpecial(ctx, lookupsByLeader(topics, sameTime(topics, at)), version)
 }
 
-func specialRequests(topics []TopicDescription, at int64) map[int32]*kmsg.ListOffsetsRequest {
-	empty := kmsg.NewListOffsetsRequest()
-	if at == logMaxTimestamp {
-		empty.ReplicaID, at = debuggingReplica, maxTimestamp
-	}
-
-	requests := map[int32]*kmsg.ListOffsetsRequest{}
-	for _, topic := range topics {
-		byLeader := map[int32][]kmsg.ListOffsetsRequestTopicPartition{}
-		for _, p := range topic.Partitions {
-			if p.Leader >= 0 {
-				asked := kmsg.NewListOffsetsRequestTopicPartition()
-				asked.Partition, asked.Timestamp = p.Partition, at
-				byLeader[p.Leader] = append(byLeader[p.Leader], asked)
-			}
+// askEachSpecial is askEach for lookups of one special timestamp. It sends frames, because sarama does not have their version.
+func (c *Leaders) askEachSpecial(ctx context.Context, byBroker map[int32][]lookup, version int16) map[int32]*leaderCall {
+	return askEach(ctx, byBroker, func(ctx context.Context, broker int32, lookups []lookup, into *sarama.OffsetResponse) error {
+		if err := c.silenceOf(broker); err != nil {
+			return err
 		}
 
-		for leader, partitions := range byLeader {
-			if requests[leader] == nil {
-				requests[leader] = new(empty)
-			}
-			requests[leader].Topics = append(requests[leader].Topics, kmsg.ListOffsetsRequestTopic{Topic: topic.Name, Partitions: partitions})
+		request := specialRequest(lookups)
+		message := newFrame[*kmsg.ListOffsetsResponse](opListOffsets, request)
+		message.MaxVersion = version
+		response, err := c.transport.Send(ctx, transport.Request[*kmsg.ListOffsetsResponse]{
+			Message: message, MinVersion: version, To: transport.ToBroker(broker), Entities: len(request.Topics),
+		})
+		if err == nil {
+			*into = asSarama(response)
+		} else if lookups[0].at != maxTimestamp { // only that one may search tiered storage
+			c.noteSilence(broker, err)
 		}
+		return err
+	})
+}
+
+func specialRequest(lookups []lookup) *kmsg.ListOffsetsRequest {
+	request := kmsg.NewPtrListOffsetsRequest()
+
+	byTopic := map[string][]kmsg.ListOffsetsRequestTopicPartition{}
+	for _, l := range lookups {
+		if l.at == logMaxTimestamp {
+			request.ReplicaID, l.at = debuggingReplica, maxTimestamp
+		}
+
+		asked := kmsg.NewListOffsetsRequestTopicPartition()
+		asked.Partition, asked.Timestamp = l.partition, l.at
+		byTopic[l.topic] = append(byTopic[l.topic], asked)
 	}
-	return requests
+
+	for _, topic := range topicsOfLookups(lookups) {
+		request.Topics = append(request.Topics, kmsg.ListOffsetsRequestTopic{Topic: topic, Partitions: byTopic[topic]})
+	}
+	return request
 }
 
 func asSarama(response *kmsg.ListOffsetsResponse) sarama.OffsetResponse {
