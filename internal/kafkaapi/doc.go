@@ -13,7 +13,8 @@
 //	replicas         health.go: which are healthy, and which a reassignment waits for; logdirs.go: their disks
 //	read-only plans  standin.go: validates topics under another name
 //	records          offsets.go; writes.go: the latest timestamps; producers.go: transaction markers;
-//	                 selection.go: only some partitions; firstoffsets.go: where the logs of followers begin
+//	                 selection.go: only some partitions; firstoffsets.go: where the logs of followers begin;
+//	                 tieredoffsets.go: how much of them they know to be in tiered storage
 //	stored history   logs.go: the offsets and sizes of logs; logranges.go: the offsets alone, for live rates
 //	ListOffsets      lookups.go sends it to the leaders; tiered.go: without overloading tiered storage;
 //	                 leaders.go: without waiting for a hung broker again

@@ -206,8 +206,11 @@ func specialRequest(lookups []lookup) *kmsg.ListOffsetsRequest {
 
 	byTopic := map[string][]kmsg.ListOffsetsRequestTopicPartition{}
 	for _, l := range lookups {
-		if l.at == logMaxTimestamp {
+		switch l.at {
+		case logMaxTimestamp:
 			request.ReplicaID, l.at = debuggingReplica, maxTimestamp
+		case latestTiered:
+			request.ReplicaID = debuggingReplica
 		}
 
 		asked := kmsg.NewListOffsetsRequestTopicPartition()
@@ -225,7 +228,7 @@ func asSarama(response *kmsg.ListOffsetsResponse) sarama.OffsetResponse {
 	var converted sarama.OffsetResponse
 	for _, topic := range response.Topics {
 		for _, p := range topic.Partitions {
-			block := &sarama.OffsetResponseBlock{Err: sarama.KError(p.ErrorCode), Offset: p.Offset, Timestamp: p.Timestamp}
+			block := &sarama.OffsetResponseBlock{Err: sarama.KError(p.ErrorCode), Offset: p.Offset, Timestamp: p.Timestamp, LeaderEpoch: p.LeaderEpoch}
 			converted.Blocks = SetPartition(converted.Blocks, topic.Topic, p.Partition, block)
 		}
 	}
