@@ -36,7 +36,11 @@ func TestNeededElections(t *testing.T) {
 			{Partition: 0, Leader: 2, Replicas: []int32{1, 2}}, {Partition: 1, Leader: 2, Replicas: []int32{2, 1}}, {Partition: 2, Leader: -1, Replicas: []int32{3}},
 		}},
 	}
-	needed, _ := neededElections(topics)
+	elections, _ := neededElections(topics)
+	needed := kafkaapi.TopicPartitions{}
+	for _, e := range elections {
+		needed[e.Topic] = append(needed[e.Topic], e.Partition)
+	}
 	if got := fmt.Sprint(needed); got != "map[other:[0 2]]" {
 		t.Errorf("Elections are needed for %s", got)
 	}

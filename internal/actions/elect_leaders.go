@@ -75,7 +75,8 @@ func electLeaders(ctx context.Context, run *runstate.Run, config electLeadersCon
 	if len(preferred) > 0 {
 		p.report("Electing the preferred leaders of %s", display.Count(len(preferred), "partition"))
 	}
-	elections, err := reassign.Elect(ctx, run.Kafka, needed)
+	elections, err := run.Executor.Elect(ctx, run.Kafka, needed)
+	diags.Append(rejectedLeaders(elections.Rejected, preferred)...)
 	elected := display.Count(elections.Count, "partition")
 	if err != nil {
 		diags.AddError(electLeadersFailure, fmt.Sprintf("%s Kafka has already elected the leaders of %s.", diagnostics.Explain(err, ""), elected))
@@ -87,7 +88,7 @@ func electLeaders(ctx context.Context, run *runstate.Run, config electLeadersCon
 		run.Kafka.AwaitPreferredLeaders(ctx, elections.Elected)
 	}
 	p.report("Elected the preferred leaders of %s", elected)
-	return append(diags, rejectedLeaders(elections.Rejected, preferred)...)
+	return diags
 }
 
 // partition is one partition of a topic.
@@ -97,12 +98,12 @@ type partition struct {
 }
 
 // neededElections returns the partitions that their preferred leader does not lead, and that leader of each.
-func neededElections(topics []kafkaapi.TopicDescription) (kafkaapi.TopicPartitions, map[partition]int32) {
-	needed, preferred := kafkaapi.TopicPartitions{}, map[partition]int32{}
+func neededElections(topics []kafkaapi.TopicDescription) (needed []reassign.Election, preferred map[partition]int32) {
+	preferred = map[partition]int32{}
 	for _, d := range topics {
 		for _, p := range d.Partitions {
 			if p.Leader != p.PreferredLeader() {
-				needed[d.Name] = append(needed[d.Name], p.Partition)
+				needed = append(needed, reassign.Election{Topic: d.Name, PartitionDescription: p})
 				preferred[partition{d.Name, p.Partition}] = p.PreferredLeader()
 			}
 		}

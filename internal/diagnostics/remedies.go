@@ -77,8 +77,18 @@ func NoHealthyReplica(partition string, brokers []int32) string {
 	return fmt.Sprintf("Only broker %d has the records of partition %s, so bring it back with its data.", brokers[0], partition) + ifLost
 }
 
+// remedied is an error that knows its remedy.
+type remedied interface {
+	error
+	Remedy() string
+}
+
 // Remedy returns a sentence about correcting an error, empty if only the resource can know it.
 func Remedy(err error) string {
+	if known, ok := errors.AsType[remedied](err); ok {
+		return known.Remedy()
+	}
+
 	var rejected *kafkaapi.Error
 	switch {
 	case errors.As(err, &rejected) && rejected.Permission != "":

@@ -17,7 +17,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/actions"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/functions"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/acl"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/brokerconfig"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/resources/clientmetrics"
@@ -111,7 +110,7 @@ func (p *kafkaProvider) Configure(ctx context.Context, req provider.ConfigureReq
 	}
 	if run.Offline == "" {
 		run.Kafka = kafkaapi.NewClient(client)
-		run.Executor = reassign.New(run.Kafka, run.Reassignment)
+		run.Executor = run.NewExecutor()
 	}
 	p.run = run
 	resp.ResourceData = run

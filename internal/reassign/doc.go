@@ -23,6 +23,7 @@
 //	silent.go     reads them, without waiting for a silent broker in every round
 //	cancel.go     the only way to cancel a reassignment, without losing data
 //	elect.go      the only way to elect leaders
+//	followers.go  the wait for a follower that is behind on tiered storage; handovers.go: which moves need it
 //	progress.go   how far the copies are
 //	stall.go      when a reassignment has stalled; stallreason.go says why
 //	starved.go    whether new records use up the throttle of a copy, and which rate would do

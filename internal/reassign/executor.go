@@ -39,7 +39,8 @@ type Settings struct {
 	// over all jobs.
 	MaxMovesPerBroker int
 	// StallTimeout is how long a reassignment may go without progress, how long a broker that it
-	// needs may be down, and how long an unhealthy replica may keep it from starting.
+	// needs may be down, and how long an unhealthy replica may keep it from starting. It also limits
+	// the wait for a follower that is behind on tiered storage.
 	StallTimeout time.Duration
 }
 
@@ -131,7 +132,7 @@ type Outcome struct {
 	// Restored were cancelled and have their former replicas in order.
 	Restored []int32
 	// Rejected has the reason for each partition that Kafka rejected, or that was not submitted because of its
-	// replicas, its disk space, its throttle, stalled reassignments or another tool.
+	// replicas, its new leader, its disk space, its throttle, stalled reassignments or another tool.
 	Rejected RejectedError
 	// Kept has the reason for each partition that was to be cancelled and still moves, or does not
 	// have its former replicas.
@@ -152,6 +153,7 @@ type Executor struct {
 	kafka     Kafka
 	settings  Settings
 	throttler *throttle.Throttler
+	followers followers
 
 	mu sync.Mutex
 	// newJobs are those that the loop has not seen yet. looping: it runs.
@@ -181,10 +183,17 @@ func New(kafka Kafka, settings Settings) *Executor {
 		kafka:         kafka,
 		settings:      settings,
 		throttler:     throttle.New(kafka, settings.ThrottleBytesPerSecond),
+		followers:     followers{timeout: settings.StallTimeout, waits: map[kafkaapi.Replica]followerWait{}},
 		wake:          make(chan struct{}, 1),
 		lastDeparture: map[int32]time.Time{},
 		warnedOf:      map[int32]bool{},
 	}
+}
+
+// WithTiers makes a new executor wait for the followers of limited topics, and returns it.
+func (e *Executor) WithTiers(tiers Tiers) *Executor {
+	e.followers.tiers = tiers
+	return e
 }
 
 // Run runs a job and returns when all its partitions are done, rejected or given up. The error says

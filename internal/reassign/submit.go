@@ -74,7 +74,8 @@ func (l *loop) next(round context.Context, f facts) ([]*task, facts) {
 		l.giveTurns(f, judged)
 	}
 
-	return slots.take(l.newAdmission(f).admit(candidates, time.Now())), f
+	admitted := l.newAdmission(f).admit(candidates, time.Now())
+	return slots.take(l.withReadyFollowers(round, admitted)), f
 }
 
 // candidates returns the waiting tasks for which their brokers have room under the limit. It rejects those that
@@ -111,7 +112,8 @@ func (l *loop) checkAgain(round context.Context, batch []*task, f facts) []*task
 	}
 
 	// A partition with a new leader needs a slot of that broker.
-	return l.slotsOf(l.inProgress()).take(l.newAdmission(f).admit(unchanged, time.Now()))
+	admitted := l.newAdmission(f).admit(unchanged, time.Now())
+	return l.slotsOf(l.inProgress()).take(l.withReadyFollowers(round, admitted))
 }
 
 // isUndisturbed reports whether the last poll shows that no other tool is moving the partition to other

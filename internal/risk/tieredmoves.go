@@ -16,6 +16,12 @@ func TieredLimitKeys() []string { return []string{remoteStorage, retentionBytes}
 // IsTiered reports whether the topic has tiered storage now.
 func (c Inheritance) IsTiered() bool { return configset.IsTrue(c.Own[remoteStorage]) }
 
+// MayInheritTieredLimit reports whether the topic is tiered and leaves its retention.bytes to the brokers.
+func (c Inheritance) MayInheritTieredLimit() bool {
+	_, isOwn := c.Own[retentionBytes]
+	return c.IsTiered() && !isOwn
+}
+
 // HasTieredLimit reports whether the topic is tiered and has a retention.bytes at one of its brokers when the moves of a
 // request begin. Only the edits of that request count, because others may be planned or written later.
 func (c Inheritance) HasTieredLimit(request string) bool {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
@@ -35,7 +36,7 @@ func tieredMoveCases() cases {
 
 	return cases{
 		harm: scenarios{
-			"a new first replica":     {given: limited, change: away(1, 2), want: found, unsent: []request{readSizes}},
+			"a new first replica":     {given: limited, change: away(1, 2), want: found, unsent: []request{readSizes, readTieredOffsets}},
 			"an apply":                {given: limited, change: &Moves{ByTopic: away(1, 2).ByTopic, written: &Written{}}, want: found},
 			"the only replica":        {given: limited, change: away(1), want: found},
 			"a limit of 0":            {given: orders(tieredOn + " retention.bytes=0"), change: away(1, 2), want: found},
@@ -130,4 +131,39 @@ func TestUnreadableTopicHidesNoOtherTieredTopic(t *testing.T) {
 	moves.ByTopic["bills"] = moves.ByTopic["orders"]
 
 	want{harm("data_loss:orders", tieredFault)}.check(t, Check(t.Context(), facts, moves))
+}
+
+func TestLimitedReplicas(t *testing.T) {
+	orders := func(configs string) given { return given{kafka39, ordersOn23(configs)} }
+	unlimited := orders(tieredOn)
+
+	for name, tt := range map[string]struct {
+		given   given
+		limited []int32
+		unsent  request
+	}{
+		"its own limit":                {orders(tieredLimited), []int32{2, 3}, readBrokerConfigs},
+		"the cluster default":          {unlimited.and(defaultHas(brokerLimit)), []int32{2, 3}, ""},
+		"the limit of one broker":      {unlimited.and(brokerHas(3, brokerLimit)), []int32{3}, ""},
+		"few rights":                   {unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), []int32{3}, ""},
+		"a broker that may have one":   {unlimited.and(down(3)), []int32{3}, ""},
+		"unreadable configs":           {orders("").and(denied(readTopicConfigs)), []int32{2, 3}, readBrokerConfigs},
+		"no limit":                     {unlimited, nil, ""},
+		"no limit of its own":          {orders(tieredOn+" retention.bytes=-1").and(defaultHas(brokerLimit), down(3)), nil, readBrokerConfigs},
+		"a limit without tiers":        {orders("retention.bytes=1000000"), nil, readBrokerConfigs},
+		"a version without that fault": {given{ordersOn23(tieredLimited)}, nil, readTopicConfigs},
+	} {
+		cluster := tt.given.cluster()
+		replicas := []kafkaapi.Replica{{Topic: "orders", Broker: 2}, {Topic: "orders", Broker: 3}}
+
+		found := cluster.facts().LimitedReplicas(t.Context(), replicas)
+		for _, r := range replicas {
+			if found[r] != slices.Contains(tt.limited, r.Broker) {
+				t.Errorf("%s: the limited replicas are %v, want those on %v", name, found, tt.limited)
+			}
+		}
+		if cluster.count(tt.unsent) > 0 {
+			t.Errorf("%s: it has read the %s", name, tt.unsent)
+		}
+	}
 }

@@ -82,6 +82,7 @@ const (
 	readProducers     request = "producers"
 	readQuotas        request = "quotas"
 	readSizes         request = "sizes"
+	readTieredOffsets request = "tiered offsets"
 	readTopicConfigs  request = "topic configs"
 	readTopicNames    request = "topic names"
 	readTransactions  request = "transactions"

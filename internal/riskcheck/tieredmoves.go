@@ -55,12 +55,40 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 }
 
 // HasTieredLimit reports whether a topic is tiered, and has a retention.bytes at one of the brokers or may have one there.
-// described has risk.TieredLimitKeys with their synonyms.
+// described has risk.TieredLimitKeys.
 func (f *Facts) HasTieredLimit(ctx context.Context, described kafkaapi.EntityConfigs, brokers []int32) bool {
-	if !(risk.Inheritance{Own: described.OwnValues()}).IsTiered() {
-		return false
+	own := risk.Inheritance{Own: described.OwnValues(), Brokers: map[int32]risk.Layers{risk.AnyBroker: {}}}
+	if !own.MayInheritTieredLimit() {
+		return own.HasTieredLimit("")
 	}
 
 	topic, down := f.BrokersOf(ctx, described, brokers)
 	return len(down) > 0 || topic.HasTieredLimit("")
+}
+
+// LimitedReplicas reports for each replica whether it can overestimate its log as the leader. That holds for
+// HasTieredLimit at its broker, and for a topic whose configs cannot be read.
+func (f *Facts) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
+	if len(replicas) == 0 || !f.kafka.OverestimatesTieredLogs() {
+		return nil
+	}
+
+	byTopic := map[kafkaapi.Entity][]kafkaapi.Replica{}
+	for _, r := range replicas {
+		byTopic[kafkaapi.Topic(r.Topic)] = append(byTopic[kafkaapi.Topic(r.Topic)], r)
+	}
+
+	limited := map[kafkaapi.Replica]bool{}
+	options := kafkaapi.DescribeConfigsOptions{Keys: risk.TieredLimitKeys()}
+	for _, described := range f.kafka.DescribeConfigs(ctx, slices.Collect(maps.Keys(byTopic)), options) {
+		for _, r := range byTopic[described.Entity] {
+			limited[r] = described.Err != nil || f.HasTieredLimit(ctx, described, []int32{r.Broker})
+		}
+	}
+	return limited
+}
+
+// TieredOffsets asks replicas anew, unless their broker has just let a lookup time out.
+func (f *Facts) TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
+	return f.kafka.TieredOffsets(ctx, replicas)
 }

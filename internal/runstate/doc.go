@@ -3,6 +3,7 @@
 // Package runstate has the state that all resources, data sources and actions of one plan or apply share.
 //
 //	run.go       Run: the Kafka client and the settings
+//	executor.go  the executor of reassignments, with its facts about tiered storage
 //	command.go   Command: all guesses about the command that Terraform runs
 //	plan.go      Plan: the data that must not outlive one plan; topics.go has its names of topics
 //	nextplan.go  where one plan ends and the next begins, in terraform test and Stacks

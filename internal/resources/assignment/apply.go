@@ -408,32 +408,38 @@ func (a *applying) waitInSync(ctx context.Context, partitions []int32) {
 }
 
 // elect elects the preferred leader of those partitions that have another one. It returns the
-// partitions whose election is pending, which are all if the whole request failed.
+// partitions whose election is pending, because the request has failed or the provider has held it back.
 func (a *applying) elect(ctx context.Context, partitions []int32) ([]int32, error) {
 	partitions = a.now.withoutPreferredLeader(partitions)
 	if len(partitions) == 0 {
 		return nil, nil
 	}
-	elections, err := reassign.Elect(ctx, a.kafka, kafkaapi.TopicPartitions{a.Topic: partitions})
+	elections, err := a.run.Executor.Elect(ctx, a.kafka, a.now.elections(partitions))
 	if _, answered := errors.AsType[*kafkaapi.Error](err); !answered && errors.Is(err, kafkaapi.ErrUnsupported) {
 		a.diags.AddWarning(fmt.Sprintf("Leaders of topic %q were not elected", a.Topic),
 			"The replicas are as declared, but this cluster does not support ElectLeaders, which Kafka has since version 2.2. Set elect_preferred_leaders = false.")
 		return nil, nil
 	}
-	if err != nil {
-		return partitions, err
-	}
-	for _, rejected := range slices.Concat(elections.Rejected, elections.Unknown) {
-		a.diags.AddWarning(fmt.Sprintf("No preferred leader for partition %d of topic %q", rejected.Partition, a.Topic),
-			diagnostics.Explain(rejected.Err, "The replicas are as declared. Kafka elects the preferred leader when it can."))
-	}
 	elected := elections.Elected[a.Topic]
+	if err != nil {
+		return placement.Added(elected, partitions), err
+	}
+
+	var pending []int32
+	for _, rejected := range slices.Concat(elections.Rejected, elections.Unknown) {
+		next := "Kafka elects the preferred leader when it can."
+		if errors.Is(rejected.Err, reassign.ErrWasOutOfSync) {
+			pending, next = append(pending, rejected.Partition), "Apply again when that replica is in sync."
+		}
+		a.diags.AddWarning(fmt.Sprintf("No preferred leader for partition %d of topic %q", rejected.Partition, a.Topic),
+			diagnostics.Explain(rejected.Err, "The replicas are as declared. "+next))
+	}
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
 	if err := a.poll(ctx, func() bool { return len(a.now.withoutPreferredLeader(elected)) == 0 }); err != nil {
 		tflog.Info(ctx, "brokers do not show the elected leaders yet", map[string]any{"topic": a.Topic, "error": err.Error()})
 	}
-	return nil, nil
+	return pending, nil
 }
 
 // poll reads the topic into a.now until done returns true. All topics of the apply share the reads.

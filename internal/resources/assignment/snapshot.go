@@ -338,6 +338,16 @@ func (s snapshot) withoutPreferredLeader(partitions []int32) []int32 {
 	})
 }
 
+// elections returns the elections of some results of withoutPreferredLeader.
+func (s snapshot) elections(partitions []int32) (elections []reassign.Election) {
+	for _, p := range partitions {
+		election := reassign.Election{Topic: s.Name, PartitionDescription: s.Partitions[p]}
+		election.Replicas = slices.Concat(s.target[p], placement.Added(s.target[p], election.Replicas))
+		elections = append(elections, election)
+	}
+	return elections
+}
+
 // electAfterCreate returns the partitions for which a create elects the preferred leader although
 // it does not move them: those that have the wanted replicas and whose first replica is in sync and
 // not their leader. An earlier create may have moved them and was interrupted, which leaves no

@@ -311,9 +311,9 @@ func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job) (unlocks
 // elect makes the first replicas of partitions their leaders, and waits until all brokers show that. The work gets the
 // new leaders.
 func (a *applying) elect(ctx context.Context, w *work) {
-	elections, err := reassign.Elect(ctx, a.kafka, w.elections())
+	elections, err := a.run.Executor.Elect(ctx, a.kafka, w.elections())
 	if err != nil {
-		a.diags.AddError(failureSummary, "The leaders were not elected. "+explain(err))
+		a.diags.AddError(failureSummary, "Some leaders were not elected. "+explain(err))
 		return
 	}
 	if elections.Count > 0 {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
@@ -263,11 +262,10 @@ func (w *work) isCordoned(replicas []int32) bool {
 }
 
 // elections returns the partitions whose first replica could lead them now, and does not.
-func (w *work) elections() kafkaapi.TopicPartitions {
-	elections := kafkaapi.TopicPartitions{}
+func (w *work) elections() (elections []reassign.Election) {
 	for p := range w.partitions {
 		if first := p.target[0]; w.mayElect(p) && !p.isMoving && p.Leader != first && w.mayLead(p, first) {
-			elections[p.topic.Name] = append(elections[p.topic.Name], p.Partition)
+			elections = append(elections, reassign.Election{Topic: p.topic.Name, PartitionDescription: p.PartitionDescription})
 		}
 	}
 	return elections
