@@ -98,7 +98,7 @@ func (r configsRequest) kind() any { return r.configsKind }
 // maxDescribed returns how many entities a request can name that asks for these keys of each. All configs
 // of 250 topics take a broker about 50 ms, two configs of a thousand topics 25 ms.
 func maxDescribed(keys []string) int {
-	if len(keys) > 0 && len(keys) <= 4 {
+	if len(keys) > 0 && len(keys) <= 5 {
 		return 1000
 	}
 	return 250

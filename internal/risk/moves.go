@@ -14,6 +14,8 @@ type Move struct {
 	Route
 	// Replicas and InSync are the counts after the move. With 0, min.insync.replicas is not judged.
 	Replicas, InSync int64
+	// FollowsFirst says that a new replica gets the partition only in a second step, when it is ready to lead.
+	FollowsFirst bool
 }
 
 // Route has the facts by which moves get the same values.

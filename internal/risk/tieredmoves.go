@@ -35,11 +35,16 @@ func (c Inheritance) HasTieredLimit(request string) bool {
 }
 
 // TieredMove judges a topic with a tiered limit in which new replicas lead at once. records are those of their partitions.
-func TieredMove(topic string, records Records) []Finding {
-	const harm = "Tiered storage and retention.bytes are set, and a new replica can become the leader right after its copy. " +
-		"It can then overestimate the size of its partition, and delete the oldest records (KAFKA-20732). " +
-		"It is safe after a minute as a follower, so keep a present replica first in each list, and change the order in a later apply. " +
-		`The guide "Tiered storage" has the steps.`
+func TieredMove(topic string, records Records, ofBalance bool) []Finding {
+	harm := "Tiered storage and retention.bytes are set, and a new replica can become the leader right after its copy. " +
+		"It can then overestimate the size of its partition, and delete the oldest records (KAFKA-20732). "
+	if ofBalance {
+		harm += "The balance cannot keep a present replica first during the copy, because none remains that may lead. " +
+			"If a remaining one is demoted or out of sync, first end the demotion or wait until it is in sync. " +
+			`Otherwise add the topic to keep, and move it as the guide "Tiered storage" says.`
+	} else {
+		harm += `To avoid that, keep a present replica first in each list, and change the order in a later apply. The guide "Tiered storage" has the steps.`
+	}
 
 	switch {
 	case records.NotRead.IsSet():

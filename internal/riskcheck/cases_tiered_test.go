@@ -33,6 +33,11 @@ func tieredMoveCases() cases {
 	found := want{harm("data_loss:orders", `A move can delete the oldest records of topic "orders"`, tieredFault, `guide "Tiered storage"`)}
 	noRead := []request{readTopicConfigs}
 	ownMove := func() *Moves { return away(1, 2).by("own") }
+	ofBalance := func(followsFirst bool) *Moves {
+		moves := away(1, 2)
+		moves.ByTopic["orders"][0].OfBalance, moves.ByTopic["orders"][0].FollowsFirst = true, followsFirst
+		return moves
+	}
 
 	return cases{
 		harm: scenarios{
@@ -43,6 +48,9 @@ func tieredMoveCases() cases {
 			"the cluster default":     {given: unlimited.and(defaultHas(brokerLimit)), change: away(1, 2), want: found},
 			"a limit in the files":    {given: unlimited.and(filesHave(brokerLimit)), change: away(1, 2), want: found},
 			"only the new leader has": {given: unlimited.and(brokerHas(3, brokerLimit)), change: move([]int32{1, 2}, 3, 2), want: found},
+			"a balance without a present replica": {
+				given: limited, change: ofBalance(false), want: want{harm("data_loss:orders", tieredFault, "end the demotion", "add the topic to keep")},
+			},
 			"brokers describe only the topic": {
 				given: unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), change: move([]int32{1, 2}, 3, 2), want: found,
 			},
@@ -71,6 +79,7 @@ func tieredMoveCases() cases {
 		beside: scenarios{
 			"another version":                      {given: given{ordersOn23(tieredLimited)}, change: away(1, 2), unsent: noRead},
 			"a new follower":                       {given: limited, change: away(2, 1), unsent: noRead},
+			"a copy in two steps":                  {given: limited, change: ofBalance(true), unsent: noRead},
 			"another order":                        {given: limited, change: away(3, 2), unsent: noRead},
 			"a new follower behind another leader": {given: limited, change: away(3, 1), unsent: noRead},
 			"a new partition": {

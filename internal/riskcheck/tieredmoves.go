@@ -21,7 +21,7 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 		return nil
 	}
 
-	moves := withoutMoves(m.ByTopic, func(move risk.Move) bool { return !move.IsCopy || !move.Leads })
+	moves := withoutMoves(m.ByTopic, func(move risk.Move) bool { return !move.IsCopy || !move.Leads || move.FollowsFirst })
 	var entities []kafkaapi.Entity
 	for _, topic := range slices.Sorted(maps.Keys(moves)) {
 		entities = append(entities, kafkaapi.Topic(topic))
@@ -50,7 +50,7 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 		for _, move := range moves {
 			partitions = append(partitions, move.Partition)
 		}
-		return risk.TieredMove(name, f.Records(ctx, name, partitions...))
+		return risk.TieredMove(name, f.Records(ctx, name, partitions...), moves[0].OfBalance)
 	})
 }
 

@@ -25,7 +25,7 @@ func (r *Run) CheckRisks(ctx context.Context, change riskcheck.Change) diag.Diag
 	if r.Command.isCertainlyApply() {
 		return nil
 	}
-	return r.Report(riskcheck.Check(ctx, r.Plan().facts.Value(r.newFacts), change)...)
+	return r.Report(riskcheck.Check(ctx, r.PlanFacts(), change)...)
 }
 
 // ReportInPlan is CheckRisks for the findings of a rule that needs only what the resource knows.
@@ -35,6 +35,9 @@ func (r *Run) ReportInPlan(findings ...risk.Finding) diag.Diagnostics {
 	}
 	return r.Report(findings...)
 }
+
+// PlanFacts returns the facts of CheckRisks.
+func (r *Run) PlanFacts() *riskcheck.Facts { return r.Plan().facts.Value(r.newFacts) }
 
 func (r *Run) newFacts() *riskcheck.Facts { return riskcheck.NewFacts(r.Kafka, r.riskSettings()) }
 

@@ -132,6 +132,8 @@ func (c *cluster) Abilities() kafkaapi.Abilities {
 
 func (c *cluster) Awaited() kafkaapi.Awaited { return c.awaited }
 
+func (c *cluster) OverestimatesTieredLogs() bool { return false }
+
 func (c *cluster) MayAlterCluster(context.Context) (bool, error) { return true, nil }
 
 // WithConfiguredCordons adds nothing, because the brokers of the model always show their cordons.

@@ -84,7 +84,10 @@ func (a *applying) balance(ctx context.Context) {
 		if !part.followsTopic() {
 			round++
 		}
+
 		a.run.ApplyFacts().AskSilentBrokers()
+		a.run.ApplyFacts().Expire() // earlier rounds have changed them
+		part.findInterimLists(ctx, a.run.ApplyFacts().Recent())
 		if a.diags.Append(a.obstacles(ctx, part)...); a.diags.HasError() {
 			break
 		}
@@ -202,7 +205,6 @@ func (a *applying) demotions(w *work) *work {
 // obstacles returns the errors that a plan would have for the moves of a round. These can differ from the planned
 // ones, so their risks stop the apply.
 func (a *applying) obstacles(ctx context.Context, w *work) diag.Diagnostics {
-	a.run.ApplyFacts().Expire() // earlier rounds have changed them
 	moves := w.movedPartitions(ctx)
 	write := runstate.Write{Kind: runstate.ComputedMoves, Changes: w.risks(ctx, moves), Effect: a.effect()}
 	return append(a.run.CheckDisks(w.diskCopies()), a.run.RecheckMoves(ctx, write, moves)...)
@@ -244,6 +246,11 @@ func (a *applying) submit(ctx context.Context, w *work) (hasBegun bool) {
 			a.copied += max(p.size, 0) * int64(len(w.copies(p)))
 			a.moved[p.topic.Name] = true
 		}
+	}
+
+	// A later round may never come, because of max_bytes or growing logs.
+	if jobs := w.orderJobs(results); len(jobs) > 0 && ctx.Err() == nil {
+		a.rates = a.runJobs(ctx, jobs).rates(a.rates, nil)
 	}
 	return len(begun) > 0
 }

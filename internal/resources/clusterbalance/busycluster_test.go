@@ -35,6 +35,9 @@ type busyCluster struct {
 	// hangs: no lookup gets an answer. topicsErr fails the list of the topics, and movesErr each move.
 	hangs               bool
 	topicsErr, movesErr error
+	// overestimates: it has the fault of Kafka 3.9. behindUntil is how long after since a broker lacks its tiered offsets.
+	overestimates bool
+	behindUntil   map[int32]time.Duration
 	// events happen so long after since.
 	events map[time.Duration]func()
 	// afterLookups happen when the request for log ranges is that entry of lookups, counted from 1.
@@ -58,6 +61,8 @@ type busyTopic struct {
 	moving                map[int32]kafkaapi.Reassignment
 	// formerLeaders have stayed after a reorder, by partition.
 	formerLeaders map[int32]int32
+	// written has the lists that it got, in their order.
+	written [][]int32
 }
 
 func (t *busyTopic) sizeAfter(partition int, growth time.Duration) int64 {
@@ -95,7 +100,7 @@ func (c *busyCluster) reading() reading {
 	}
 
 	r := c.described.reading()
-	r.Topics, r.configs = nil, map[string]kafkaapi.EntityConfigs{}
+	r.Topics, r.configs, r.overestimates = nil, map[string]kafkaapi.EntityConfigs{}, c.overestimates
 	for _, t := range c.topics {
 		d := c.described
 		d.lists, d.moving = t.lists, t.moving
@@ -104,7 +109,8 @@ func (c *busyCluster) reading() reading {
 		}
 		described := d.reading().Topics[0]
 		described.Name = t.name
-		r.Topics, r.Moving[t.name], r.configs[t.name] = append(r.Topics, described), t.moving, kafkaapi.EntityConfigs{Err: t.configsErr}
+		r.Topics, r.Moving[t.name] = append(r.Topics, described), t.moving
+		r.configs[t.name] = kafkaapi.EntityConfigs{Entity: kafkaapi.Topic(t.name), Configs: t.configs, Err: t.configsErr}
 
 		for _, b := range r.LogDirs {
 			for p, list := range t.lists {
@@ -125,7 +131,7 @@ func (c *busyCluster) read(g goal) *cluster {
 
 // applying returns an apply whose risk checks find nothing.
 func (c *busyCluster) applying(g goal) *applying {
-	run := &runstate.Run{Executor: reassign.New(c, reassign.Settings{MaxMovesPerBroker: 100, StallTimeout: time.Hour})}
+	run := &runstate.Run{Executor: reassign.New(c, reassign.Settings{MaxMovesPerBroker: 100, StallTimeout: time.Hour}).WithTiers(c)}
 	return &applying{run: run, kafka: c, goal: g, earlier: earlier{demotion: c.noted.Demotion}, moved: map[string]bool{}}
 }
 

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/history"
@@ -69,6 +70,27 @@ func (c *busyCluster) FirstOffsets(_ context.Context, replicas []kafkaapi.Replic
 		}
 	}
 	return first, err
+}
+
+func (c *busyCluster) OverestimatesTieredLogs() bool { return c.overestimates }
+
+// LimitedReplicas takes each topic with configs for a limited one.
+func (c *busyCluster) LimitedReplicas(_ context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
+	limited := map[kafkaapi.Replica]bool{}
+	for _, r := range replicas {
+		limited[r] = c.overestimates && c.topic(r.Topic).configs != nil
+	}
+	return limited
+}
+
+func (c *busyCluster) TieredOffsets(_ context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
+	offsets := map[kafkaapi.Replica]kafkaapi.TieredOffset{}
+	for r := range replicas {
+		if offsets[r] = (kafkaapi.TieredOffset{Offset: 100}); time.Since(c.since) < c.behindUntil[r.Broker] {
+			offsets[r] = kafkaapi.TieredOffset{Offset: -1}
+		}
+	}
+	return offsets
 }
 
 func (c *busyCluster) Abilities() kafkaapi.Abilities {
@@ -144,7 +166,10 @@ func (t *busyTopic) reorder(partition int32, list []int32) {
 		t.formerLeaders = map[int32]int32{}
 	}
 	t.formerLeaders[partition] = cmp.Or(t.formerLeaders[partition], t.lists[partition][0])
-	t.lists[partition] = list
+	if !slices.Contains(list, t.formerLeaders[partition]) {
+		t.formerLeaders[partition] = list[0]
+	}
+	t.lists[partition], t.written = list, append(t.written, list)
 }
 
 // ElectPreferredLeaders rejects the partitions of described.leaders. It gets others only with keepsLeaders.

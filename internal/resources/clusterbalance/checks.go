@@ -37,6 +37,7 @@ func (r *Resource) review(ctx context.Context, g goal, e earlier, b bound, isTri
 		w.shortfalls = []string{"The last refresh found less work than there is now. Plan with a refresh to see all of it."}
 	}
 
+	w.findInterimLists(ctx, r.run.PlanFacts())
 	facts := r.conditionsOf(ctx, w, isTriggered)
 	facts.limit = b.text(g, e.creates, isRefreshed)
 	diags := diag.Diagnostics{w.summary(facts)}
@@ -129,7 +130,7 @@ func impossible(err error) diag.Diagnostic {
 func (w *work) movedPartitions(ctx context.Context) *riskcheck.Moves {
 	byTopic, request := map[string][]risk.Move{}, runstate.PlanToken(ctx)
 	for p := range w.partitions {
-		for _, move := range risk.MovesOf(p.Partition, p.Leader, p.target, w.moves[p], p.InSyncReplicas) {
+		for _, move := range w.judgedMoves(p) {
 			move.Request, move.OfBalance = request, true
 			byTopic[p.topic.Name] = append(byTopic[p.topic.Name], move)
 		}

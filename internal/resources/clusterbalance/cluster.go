@@ -33,6 +33,8 @@ type cluster struct {
 	completion placement.Completion
 	// elects: the cluster elects leaders on request.
 	elects bool
+	// overestimates: a new leader can overestimate a tiered log.
+	overestimates bool
 	// demotion has the notes of earlier applies.
 	demotion demotion
 }
@@ -57,7 +59,8 @@ type topic struct {
 	partitions []*partition
 	isKept     bool
 	isHidden   bool
-	// ownConfigs are those of the throttle and of min.insync.replicas that are set on the topic.
+	// configs are those of reading.configs, and ownConfigs those of them that are set on the topic.
+	configs    kafkaapi.EntityConfigs
 	ownConfigs map[string]string
 	// hasLeftThrottle: it lists throttled replicas of partitions that are not being moved.
 	hasLeftThrottle bool
@@ -117,6 +120,7 @@ func (p *partition) isOn(ids []int32) bool { return placement.HasAny(p.target, i
 func newCluster(r reading, keep configset.Globs) *cluster {
 	c := &cluster{brokers: map[int32]*broker{}, health: kafkaapi.NewHealth(r.Brokers, r.LogDirs), elects: r.elects}
 	c.dirs, c.racks, c.snapshot = reassign.LogDirsOf(r.LogDirs), reassign.RacksOf(r.Brokers), r.Snapshot
+	c.overestimates = r.overestimates
 	c.completion = reassign.CompletionOf(kafkaapi.TopicState{Awaited: r.awaited})
 	for _, b := range r.Brokers {
 		c.brokers[b.ID] = newBroker(b, r.LogDirs)
@@ -228,6 +232,7 @@ func (c *cluster) findUnknownLoads() {
 }
 
 func (t *topic) setConfigs(described kafkaapi.EntityConfigs) {
+	t.configs = described
 	if !t.isKept { // the throttle of a kept topic is no work of the balance
 		t.ownConfigs = described.OwnValues()
 		t.hasLeftThrottle = throttle.LeftOn(t.ownConfigs, func(p int32) bool { _, isMoving := t.Moving[p]; return isMoving })

@@ -29,6 +29,8 @@ type work struct {
 	// moves has the new replicas of the partitions that change. holds has those that cannot move now.
 	moves map[*partition][]int32
 	holds map[*partition]hold
+	// interim has the lists with which some copies begin. It is nil until findInterimLists has asked the brokers.
+	interim map[*partition][]int32
 	// running has all reassignments in progress. preview has the cost of the moves, and of those that the apply resumes.
 	running []reassign.Transfer
 	preview reassign.Preview
@@ -234,6 +236,8 @@ func (w *work) nextLeader(p *partition) int32 {
 	next := w.next(p)
 
 	switch {
+	case w.isUnwell && w.interim[p] != nil && !slices.Contains(next, p.Leader):
+		return w.interim[p][0] // no election follows
 	case w.mayElect(p) && (!p.isMoving || w.awaits(p)) && p.endsHealthy(next[0]) && !w.isDemoted(next[0]):
 		return next[0]
 	case p.Leader < 0 || slices.Contains(next, p.Leader):
@@ -282,7 +286,7 @@ func (w *work) jobs() (jobs []reassign.Job) {
 		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}, KeepsCounts: true, Yields: true}
 		for _, p := range t.partitions {
 			if _, changes := w.moves[p]; changes || w.resumes(p) {
-				job.Moves, job.Optional[p.Partition] = append(job.Moves, p.moveTo(w.next(p))), w.isOptional(p)
+				job.Moves, job.Optional[p.Partition] = append(job.Moves, p.moveTo(w.submitted(p))), w.isOptional(p)
 			}
 		}
 		if len(w.rates) > 0 {

@@ -15,6 +15,7 @@
 //	progress.go    drops the copies that later applies could undo
 //	disks.go       the texts about disks
 //	purposes.go    the reason for each copy
+//	interim.go     the copies of tiered topics that take two steps
 //	running.go     the reassignments in progress: its own, those of others, and those to cancel
 //	traffic.go     reads the stored write rates, measures the present ones, and finds the hot brokers
 //	rated.go       chooses between the copies with stored rates and the plain ones

@@ -18,6 +18,7 @@ type Kafka interface {
 
 	Abilities() kafkaapi.Abilities
 	Awaited() kafkaapi.Awaited
+	OverestimatesTieredLogs() bool
 	MayAlterCluster(ctx context.Context) (bool, error)
 	History(ctx context.Context, topics []kafkaapi.TopicDescription) []kafkaapi.TopicLogs
 	LogRanges(ctx context.Context, topics []kafkaapi.TopicDescription) map[kafkaapi.Replica]kafkaapi.LogRange

@@ -38,6 +38,8 @@ func (a *applying) withRates(ctx context.Context, plain *work) *work {
 	if slices.ContainsFunc(rated.differingTopics(plain), func(t *topic) bool { return t.configsErr != nil }) {
 		return plain
 	}
+
+	rated.findInterimLists(ctx, a.run.ApplyFacts().Recent())
 	if findings, err := a.run.ApplyFacts().ReplaceMoves(ctx, alternative(ctx, plain, rated)); err != nil || len(findings) > 0 {
 		return plain
 	}
@@ -73,5 +75,5 @@ func (w *work) differingTopics(other *work) []*topic {
 func (w *work) only(topics []*topic) *work {
 	c := *w.cluster
 	c.topics = topics
-	return &work{cluster: &c, moves: w.moves}
+	return &work{cluster: &c, moves: w.moves, interim: w.interim}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
 )
 
 const keyMinInSync = "min.insync.replicas"
@@ -24,13 +25,15 @@ type reading struct {
 	overview.Snapshot
 	// hidden are the topics that brokers store and the principal may not describe.
 	hidden []string
-	// configs has the throttled replicas and min.insync.replicas of the topics that may change, and of those with a
-	// replica on a demoted broker, by name.
+	// configs has the throttled replicas, min.insync.replicas and the tiered limit of the topics that may change, and of
+	// those with a replica on a demoted broker, by name.
 	configs map[string]kafkaapi.EntityConfigs
 
 	awaited kafkaapi.Awaited
 	// elects: the cluster elects leaders on request.
 	elects bool
+	// overestimates: a new leader can overestimate a tiered log.
+	overestimates bool
 }
 
 // errCannotMove means that the cluster cannot move replicas, or does not show them.
@@ -61,7 +64,7 @@ func readRest(ctx context.Context, kafka Kafka, snapshot overview.Snapshot, g go
 	}
 
 	snapshot.LogDirs = kafka.WithConfiguredCordons(ctx, snapshot.LogDirs)
-	r := reading{Snapshot: snapshot, awaited: kafka.Awaited(), elects: abilities.ElectsLeaders}
+	r := reading{Snapshot: snapshot, awaited: kafka.Awaited(), elects: abilities.ElectsLeaders, overestimates: kafka.OverestimatesTieredLogs()}
 	r.hidden = readHidden(ctx, kafka, snapshot)
 	// The throttles come last. If a reassignment ends in between, they do not look as if they had been forgotten.
 	r.configs = readConfigs(ctx, kafka, snapshot.Topics, g)
@@ -101,6 +104,10 @@ func readConfigs(ctx context.Context, kafka Kafka, topics []kafkaapi.TopicDescri
 	}
 
 	options := kafkaapi.DescribeConfigsOptions{Keys: append(kafkaapi.ThrottledReplicasKeys(), keyMinInSync)}
+	if kafka.OverestimatesTieredLogs() {
+		options.Keys = append(options.Keys, risk.TieredLimitKeys()...)
+	}
+
 	configs := make(map[string]kafkaapi.EntityConfigs, len(entities))
 	for _, described := range kafka.DescribeConfigs(ctx, entities, options) {
 		configs[described.Entity.Name] = described
