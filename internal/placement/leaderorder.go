@@ -28,11 +28,7 @@ func (r *rebalancer) choosePreferredLeaders(current, next Assignment) Assignment
 			break
 		}
 
-		if repaired := l.repaired(); repaired.canReplace(evened, l) {
-			l = repaired
-		} else {
-			l = evened
-		}
+		l = l.repairedOr(evened)
 	}
 	return l.lists
 }

@@ -7,6 +7,17 @@ import (
 	"sort"
 )
 
+// repairedOr returns a repair if that is enough, and otherwise the large reorder.
+func (l *leadership) repairedOr(evened *leadership) *leadership {
+	if l.facts.options.SkipsRepair {
+		return evened
+	}
+	if repaired := l.repaired(); repaired.canReplace(evened, l) {
+		return repaired
+	}
+	return evened
+}
+
 // repaired returns a copy with each topic within its limit and the totals within the tolerance, as far
 // as the usual slack allows. It hands over the smallest partitions that it can, because the leaders of
 // the others may have been chosen for write rates, which a plan does not know.

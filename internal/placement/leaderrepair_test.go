@@ -161,6 +161,13 @@ func TestLargeReorderEvensOutTheBytes(t *testing.T) {
 			s.add(18, 1, 1)
 			s.add(18, 1, 2)
 		},
+		"a first balance": func(s *leaderScene) {
+			s.options.SkipsRepair = true
+			if sizes := s.handedOver(t); len(sizes) > 0 {
+				t.Errorf("Without work, it hands over %v", sizes)
+			}
+			s.addCrowded()
+		},
 		"a copy of data":         func(s *leaderScene) { s.addOnRetiredBroker(1) },
 		"a copy of unknown size": func(s *leaderScene) { s.addOnRetiredBroker(-1) },
 		"a demotion": func(s *leaderScene) {

@@ -78,6 +78,9 @@ type Options struct {
 	// EndsDemotion says that the call gives brokers their leaders back. As in a demotion, a change of
 	// the leaders is then no reason to move empty partitions.
 	EndsDemotion bool
+	// SkipsRepair makes each change of the leaders a large reorder. It is for a first balance, in which
+	// no leader has been chosen for write rates yet.
+	SkipsRepair bool
 }
 
 // Scope says which kinds of changes [RebalanceCluster] makes.

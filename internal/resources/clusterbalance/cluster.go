@@ -37,6 +37,8 @@ type cluster struct {
 	overestimates bool
 	// demotion has the notes of earlier applies.
 	demotion demotion
+	// isFirst: the balance has no state yet.
+	isFirst bool
 }
 
 type broker struct {

@@ -110,7 +110,7 @@ func optionsFor(c *cluster, g goal) placement.Options {
 	options.Down = c.brokersWhere(func(b *broker) bool { return !b.isLive })
 	options.Faulty = c.brokersWhere(func(b *broker) bool { return b.isLive && b.trouble != "" })
 	options.Cordoned = slices.Concat(g.Cordoned, c.brokersWhere(func(b *broker) bool { return b.isCordoned }))
-	options.Completion = c.completion
+	options.Completion, options.SkipsRepair = c.completion, c.isFirst
 	options.NegligibleBytes, options.AvoidWithoutRack = negligibleBytes, true
 	if len(g.Capacity) == 0 {
 		options.Capacity, options.EqualLeaders = c.volumes(g.toEmpty, func(b *broker) int64 { return b.volume }), true

@@ -70,7 +70,7 @@ func readRest(ctx context.Context, kafka Kafka, snapshot overview.Snapshot, g go
 	r.configs = readConfigs(ctx, kafka, snapshot.Topics, g)
 
 	c := newCluster(r, g.keep)
-	c.demotion = e.demotion
+	c.demotion, c.isFirst = e.demotion, e.creates
 	e.recognize(ctx, kafka, c)
 	return c, ctx.Err()
 }
