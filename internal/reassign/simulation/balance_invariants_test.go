@@ -204,7 +204,7 @@ func (c *cluster) checkWhileNotWell(p *partition, to []int32, text string) {
 	}
 
 	isDemoted := func(id int32) bool { return slices.Contains(a.demoted, id) }
-	restoresOrder := p.cancelled != nil
+	restoresOrder := p.cancelled != nil || c.isTiered && p.endedIn == a // the second step of a copy
 	if slices.ContainsFunc(removing, a.stays) || onlyReorders && !slices.ContainsFunc(to, isDemoted) && !restoresOrder {
 		c.violate("only emptying and demoting while a broker is not well", fmt.Sprintf("brokers %v are not well, and %s", a.unwell, text))
 	}

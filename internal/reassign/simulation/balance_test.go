@@ -17,7 +17,8 @@ import (
 func TestBalanceKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, simulateBalance, "submissions", "elections", "interrupts", "copies above 90 %", "bounded applies",
 		"applies after a broker joined", "moves while a broker is not well", "throttles of another tool", "cancellations",
-		"ways out", "empty plans", "moves that end just before an apply", "balances that nothing limits", "triggers with rates")
+		"ways out", "empty plans", "moves that end just before an apply", "balances that nothing limits", "triggers with rates",
+		"followers that are behind")
 }
 
 // goal is the configuration of kafka_cluster_balance.
@@ -99,6 +100,7 @@ func simulateBalance(t *testing.T, d dice) *cluster {
 	}
 
 	o := newOperator(t, d, newCluster(d))
+	o.isTiered = len(o.partitions)%3 == 0
 	for range 1 + d.IntN(3) {
 		o.editGoal()
 		o.runWithSurprises()

@@ -29,6 +29,8 @@ type cluster struct {
 	awaited    kafkaapi.Awaited
 	// guardsCounts: the controller rejects another number of replicas on request, as since Kafka 4.1.
 	guardsCounts bool
+	// isTiered: all topics are tiered, and have a retention.bytes.
+	isTiered bool
 	// speed is how many bytes a replica copies in a second without a throttle.
 	speed int64
 	// deletions are the removed logs that still take space, oldest first. deleteDelay is file.delete.delay.ms.
@@ -79,6 +81,8 @@ type broker struct {
 type replica struct {
 	dir   *directory
 	bytes int64
+	// created is zero if the log is older than the simulation.
+	created time.Time
 	// share is how many bytes it may copy in this second if it is not in sync.
 	share int64
 	// stuck is the time until which it does not fetch.

@@ -59,7 +59,7 @@ func (c *cluster) createLog(p *partition, id int32) {
 	}
 
 	chosen.replicas++
-	p.logs[id] = &replica{dir: chosen}
+	p.logs[id] = &replica{dir: chosen, created: c.now}
 }
 
 // removeLog takes a replica out of its directory at once. Its bytes become free later. A broker that is down keeps them

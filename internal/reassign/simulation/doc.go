@@ -10,6 +10,7 @@
 //	disks_test.go       directories, volumes and delayed deletion, and the rules about disks
 //	rates_test.go       the two throttle rates of each broker, and the replicas that share them
 //	requests_test.go    the requests of the provider, with their lag and their failures
+//	tiered_test.go      the tiered offsets of replicas, and the rules about new leaders
 //	scenario_test.go    the faults of a seed, and the cluster for the executor
 //	invariants_test.go  what must hold for every move
 //	down_test.go        fixed clusters with a broker that is down during a move

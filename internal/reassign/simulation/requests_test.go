@@ -132,8 +132,6 @@ func (c *cluster) Abilities() kafkaapi.Abilities {
 
 func (c *cluster) Awaited() kafkaapi.Awaited { return c.awaited }
 
-func (c *cluster) OverestimatesTieredLogs() bool { return false }
-
 func (c *cluster) MayAlterCluster(context.Context) (bool, error) { return true, nil }
 
 // WithConfiguredCordons adds nothing, because the brokers of the model always show their cordons.
@@ -215,6 +213,7 @@ func (c *cluster) reassign(replicas map[string]map[int32][]int32, keepsCounts bo
 		default:
 			c.checkHealth(p, to)
 			c.checkMoveOfBalance(p, to)
+			c.checkFirstReplica(p, to)
 			isThrottled := c.apply.settings.ThrottleBytesPerSecond > 0 && !c.hasJustLost(p, to...)
 			c.beginMove(p, to, &move{began: time.Now(), throttled: isThrottled, known: c.apply, byBalance: c.apply.review != nil})
 			begun = append(begun, p)
@@ -267,6 +266,7 @@ func (c *cluster) ElectPreferredLeaders(_ context.Context, of kafkaapi.TopicPart
 		case !p.mayLead(first, p.described.at(time.Now()).OfflineReplicas):
 			errs = kafkaapi.SetPartition(errs, p.topic, p.number, kafkaapi.ErrPreferredLeaderNotAvailable)
 		default:
+			c.checkFollower(p, first)
 			c.counts["elections"]++
 			c.apply.writes++
 			p.leader, p.changed = first, time.Now()
@@ -310,6 +310,8 @@ func (c *cluster) DescribeConfigs(_ context.Context, entities []kafkaapi.Entity,
 				config.Value, config.Source = value, source
 			} else if key == minInSync { // if a topic inherited it, the plan would ask the client of the provider
 				config.Value, config.Source = "1", source
+			} else if value, isOfTiers := tieredConfigs[key]; isOfTiers && c.isTiered {
+				config.Value, config.Source = value, source
 			}
 			found.Configs = append(found.Configs, config)
 		}

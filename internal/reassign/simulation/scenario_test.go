@@ -129,7 +129,7 @@ func (c *cluster) addPartition(topic string, number int32, replicas []int32, siz
 
 	c.settle(p, c.now.Add(-time.Hour))
 	for _, r := range p.logs {
-		r.bytes, r.dir.volume.free = size, r.dir.volume.free-size
+		r.bytes, r.created, r.dir.volume.free = size, time.Time{}, r.dir.volume.free-size
 	}
 	c.topics[topic], c.partitions = append(c.topics[topic], p), append(c.partitions, p)
 	return p
