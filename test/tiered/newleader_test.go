@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/acctest"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -84,7 +86,6 @@ func TestReplicaThatFollowsFirstKeepsAllRecords(t *testing.T) {
 
 	h.Apply(orders.resource, on(1))
 	h.Apply(orders.resource, on(1, 2))
-	waitForTieringTasks()
 	h.Accepting("outage:"+orders.name).Apply(orders.resource, on(2))
 	h.Empty(orders.resource, on(2))
 
@@ -92,7 +93,39 @@ func TestReplicaThatFollowsFirstKeepsAllRecords(t *testing.T) {
 	h.expectRecords(orders.name, large.Count)
 }
 
-// waitForTieringTasks stands for the minute of the guide. These brokers run the tasks each second, not every 30 seconds.
+// Broker 2 answers as it does after a restart, until the test lets its real answers through.
+func TestFollowerThatIsBehindGetsNoPartition(t *testing.T) {
+	testbed.Needs(t, testbed.TieredOverestimate)
+	h := newHarness(t)
+	name := h.prefix + "orders"
+	h.Cluster.CreateTopicOn(t, name, []int32{1, 2})
+	h.ChangeConfigs(acctest.Topic(name), acctest.Change{"remote.storage.enable": "true", "local.retention.ms": "1000", "retention.bytes": "1073741824"})
+	h.Cluster.ProduceRecords(t, name, 1, testbed.Records{Count: 1})
+	h.Cluster.WaitLocalStart(t, 1, name)
+
+	stop := h.Requests.Intercept(func(q testbed.Request) testbed.Verdict {
+		if lookup, isLookup := q.Body.(*kmsg.ListOffsetsRequest); !isLookup || q.Broker != 2 || lookup.Topics[0].Partitions[0].Timestamp != -5 {
+			return testbed.Forward()
+		}
+		return testbed.EditAnswer(func(r kmsg.Response) { r.(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0].Offset = -1 })
+	})
+
+	assignment, reorder := h.Resource("kafka_topic_assignment"), values{"topic": name, "assignment": values{"0": []int32{2, 1}}}
+	h.Provider["reassignment"] = values{"stall_timeout": "100ms"}
+	h.ApplyPlan(h.Plan(assignment, reorder)).One(t).Expect(t, "broker 2 has not caught up with tiered storage")
+	if lists := h.Cluster.Spread(t, h.prefix).Lists; lists[name+"-0"][0] != 1 {
+		t.Errorf("The lists are %v", lists)
+	}
+
+	stop()
+	delete(h.Provider, "reassignment")
+	h.Apply(assignment, reorder)
+	if s := h.Cluster.Spread(t, h.prefix); s.Leaders[2] != 1 {
+		t.Errorf("The brokers lead %v", s.Leaders)
+	}
+}
+
+// waitForTieringTasks gives a new leader the time to delete records. These brokers run the tasks each second.
 func waitForTieringTasks() {
 	time.Sleep(3 * time.Second) // no request shows that a task has run
 }
