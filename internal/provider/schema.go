@@ -308,7 +308,8 @@ func reassignmentAttribute() schema.SingleNestedAttribute {
 				Validators: []validator.String{durationValidator},
 				MarkdownDescription: "Time without progress after which apply stops waiting for a reassignment and reports the reason. " +
 					"Progress means that the bytes still to copy decrease. Apply also waits this long for a broker that is down, " +
-					"for example during a restart, and for an unhealthy replica that keeps a partition from starting. " +
+					"for example during a restart, for an unhealthy replica that keeps a partition from starting, " +
+					"and for a new leader that is behind on tiered storage. " +
 					"A duration, maximum `24h`. " +
 					"Default: `10m`. Environment variable: `KAFKA_REASSIGNMENT_STALL_TIMEOUT`.",
 			},
