@@ -4,6 +4,7 @@ package risk
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,7 +28,7 @@ func (d Declared) name(key string) string { return ConfigChange{OfBroker: d.OfBr
 //
 // Their risk is UnreadDataLoss, so that an entry for records that were read accepts no slip.
 func (d Declared) Slips() []Finding {
-	findings := append(d.wrongUnit(), d.zeroRetention()...)
+	findings := slices.Concat(d.wrongUnit(), d.wrongSizeUnit(), d.zeroRetention())
 	if d.onlyCompacts() {
 		for i, f := range findings {
 			findings[i] = f.WithoutRisk()
@@ -63,11 +64,32 @@ func (d Declared) wrongUnit() []Finding {
 			"If you meant seconds, multiply the value by 1000."
 	}
 
-	finding := Harm(UnreadDataLoss, d.Object, fmt.Sprintf("Retention may have the wrong unit for %s", d.Title), fmt.Sprintf(detail, key, d.Title))
+	finding := d.unitSlip(fmt.Sprintf(detail, key, d.Title))
 	if ms%time.Second.Milliseconds() == 0 && !isDays {
 		finding = Note("Retention may have the wrong unit", finding.Detail)
 	}
 	return []Finding{finding}
+}
+
+// wrongSizeUnit finds a number that looks like megabytes or gigabytes. Operators also set 1 to purge a topic.
+func (d Declared) wrongSizeUnit() []Finding {
+	key := d.name(retentionBytes)
+	was, _ := configset.Integer(d.Present[key])
+	size, _ := configset.Integer(d.Values[key])
+	if size == was || size <= 0 || size >= 1000 {
+		return nil
+	}
+
+	detail := fmt.Sprintf("The planned %s of %s is less than a kilobyte, because its unit is bytes. Kafka can delete records soon after they are written. "+
+		"If you meant megabytes or gigabytes, convert the value to bytes.", key, d.Title)
+	if !d.onlyCompacts() {
+		detail += " If you meant a purge, accept the risk for one apply, and raise the limit again afterwards."
+	}
+	return []Finding{d.unitSlip(detail)}
+}
+
+func (d Declared) unitSlip(detail string) Finding {
+	return Harm(UnreadDataLoss, d.Object, fmt.Sprintf("Retention may have the wrong unit for %s", d.Title), detail)
 }
 
 // zeroRetention finds 0, which means no limit in other tools.

@@ -51,6 +51,16 @@ func TestSlips(t *testing.T) {
 		{"retention.ms=0 cleanup.policy=compact", "", "note"},
 		{"log.retention.ms=7 log.cleanup.policy=compact", "", "note"},
 
+		{"retention.bytes=1", "", stops},
+		{"retention.bytes=999", "retention.bytes=50", stops},
+		{"log.retention.bytes=100", "", stops},
+		{"retention.bytes=50 cleanup.policy=compact,delete", "", stops},
+		{"retention.bytes=50 cleanup.policy=compact", "", "note"},
+		{"retention.bytes=1000", "", ""},
+		{"retention.bytes=+50", "retention.bytes=50", ""},
+		{"local.retention.bytes=50", "", ""},
+		{"log.local.retention.bytes=50", "", ""},
+
 		{"retention.ms=0", "retention.ms=0", ""},
 		{"retention.ms=7", "retention.ms=7", ""},
 		{"retention.ms=-1 retention.bytes=-1", "", ""},
@@ -60,6 +70,16 @@ func TestSlips(t *testing.T) {
 		if got := verdicts(declaring(c.declared, c.present).Slips()); got != c.want {
 			t.Errorf("%q after %q: got %q, want %q", c.declared, c.present, got, c.want)
 		}
+	}
+}
+
+func TestTinySizeSaysHowToPurgeAndHidesItsValue(t *testing.T) {
+	said := detailsOf(declaring("retention.bytes=57", "").Slips())
+	if !strings.Contains(said, "If you meant a purge, accept") || strings.Contains(said, "57") {
+		t.Errorf("The plan says %q", said)
+	}
+	if said := detailsOf(declaring("retention.bytes=57 cleanup.policy=compact", "").Slips()); strings.Contains(said, "purge") {
+		t.Errorf("For a topic that only compacts, the plan says %q", said)
 	}
 }
 

@@ -53,7 +53,8 @@ func TestChangeThatMayDeleteRecordsStops(t *testing.T) {
 				if c.after != nil {
 					config = declare(entity, c.after)
 				}
-				said := h.Plan(r, config).Diagnostics
+				// The size is so small that it is also a slip of the entity.
+				said := h.Accepting("unread_data_loss:"+objectOf(entity)).Plan(r, config).Diagnostics
 				if c.lines == nil {
 					withoutReturning(said).None(t)
 					return

@@ -19,6 +19,7 @@ func TestRetentionThatIsSeldomMeant(t *testing.T) {
 	}{
 		"no time":         {configs{"log.retention.ms": "0"}, noRecords},
 		"no bytes":        {configs{"log.retention.bytes": "0"}, noRecords},
+		"gigabytes":       {configs{"log.retention.bytes": "50"}, wrongUnit},
 		"days":            {configs{"log.retention.ms": "7"}, wrongUnit},
 		"days in seconds": {configs{"log.retention.ms": "2592000"}, wrongUnit},
 	} {

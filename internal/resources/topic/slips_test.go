@@ -20,6 +20,7 @@ func TestRetentionThatIsSeldomMeant(t *testing.T) {
 		stops  bool
 	}{
 		"no time":           {values{"retention.ms": "0"}, keepsNoRecords, true},
+		"gigabytes":         {values{"retention.bytes": "50"}, wrongUnit, true},
 		"no bytes":          {values{"retention.bytes": "0"}, keepsNoRecords, true},
 		"days":              {values{"retention.ms": "7"}, wrongUnit, true},
 		"a week in seconds": {values{"retention.ms": "604800"}, wrongUnit, true},

@@ -32,7 +32,7 @@ func TestEachChangeToARetentionOfZeroStops(t *testing.T) {
 		"taken over as it is": {typeName, both, false, declare(orders, both), ""},
 		"applied already":     {wholeTopic, both, true, ofWholeTopic(configs{ms: "+0", size: "0", "flush.ms": "7"}), ""},
 		"no limit":            {typeName, both, true, declare(orders, noLimit), ""},
-		"a limit":             {typeName, nil, true, declare(orders, configs{ms: "60000", size: "1"}), ""},
+		"a limit":             {typeName, nil, true, declare(orders, configs{ms: "60000", size: "1000"}), ""},
 		"a reset":             {typeName, noLimit, true, declare(orders, configs{}), ""},
 		"a null value":        {typeName, noLimit, true, declare(orders, values{ms: nil}), ""},
 		"an empty value":      {typeName, nil, false, values{"topic": acctest.Unknown, "config": configs{ms: ""}}, ""},
