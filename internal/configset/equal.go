@@ -3,6 +3,7 @@
 package configset
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -63,8 +64,19 @@ func IsTrue(text string) bool { return Equal(Boolean, text, "true") }
 // Integer returns the integer that a broker reads from the text, and false if there is none.
 func Integer(text string) (int64, bool) { return integer(Trim(text)) }
 
-// Number returns the value of a config of any numeric type.
-func Number(text string) (float64, bool) { return javaDouble(Trim(text)) }
+// Number returns the value of a config of any numeric type. Like a broker, it also reads NaN and infinite values.
+func Number(text string) (float64, bool) {
+	text = Trim(text)
+	switch {
+	case !Parses(Double, text):
+		return 0, false
+	case strings.HasSuffix(text, "NaN"): // Go allows no sign before it
+		return math.NaN(), true
+	}
+
+	x, _ := strconv.ParseFloat(strings.TrimRight(text, "dDfF"), 64) // a number out of range is infinite, as in Java
+	return x, true
+}
 
 // ListContains reports whether a broker reads the text as a list with this item.
 func ListContains(text, item string) bool { return slices.Contains(listItems(Trim(text)), item) }

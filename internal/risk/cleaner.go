@@ -103,7 +103,7 @@ func wrongLoadFactor(c ConfigChange) (Effect, bool) {
 		return valueUnknown, true
 	case !isNumber:
 		return Effect{}, false
-	case factor <= 0 || hasBuffer && share >= 1<<20 && float64(share/bytesPerKey)*factor < worksKeys:
+	case factor <= 0 || math.IsNaN(factor) || hasBuffer && share >= 1<<20 && float64(share/bytesPerKey)*factor < worksKeys:
 		return Effect{Reason: "The cleaner has room for few keys or none, so compaction makes no progress. " + uncompacted + advice}, true
 	case factor >= 1:
 		return Effect{
@@ -165,9 +165,9 @@ func neverDirtyEnough(c ConfigChange) (Effect, bool) {
 	lag, hasLag := configset.Integer(c.will(maxCompactionLag))
 
 	return Effect{
-		Reason: "A ratio of 1 is 100 %, which no partition exceeds, so Kafka never compacts it. Set a lower ratio, such as the " +
+		Reason: "No partition exceeds a ratio of 1 (100 %) or NaN, so Kafka never compacts it. Set a ratio below 1, such as the " +
 			"default of 0.5, or set " + c.name(maxCompactionLag) + ".",
 		Harmless: true,
 		summary:  compactionMayStop,
-	}, ratio >= 1 && c.mayCompact() && (!hasLag || lag == math.MaxInt64)
+	}, (ratio >= 1 || math.IsNaN(ratio)) && c.mayCompact() && (!hasLag || lag == math.MaxInt64)
 }

@@ -45,6 +45,8 @@ func TestMistypedValuesOfBrokers(t *testing.T) {
 		{"", cleanerRate + "=0.0", "outage:b", "0 does not turn the limit off"},
 		{"", cleanerRate + "=5e4", "note", "bytes per second"},
 		{"", cleanerRate + "=-1", "", ""},
+		{"", cleanerRate + "=NaN", "", ""}, // no rate exceeds it
+		{"", cleanerRate + "=Infinity", "", ""},
 		{"", cleanerRate + "=52428800", "", ""},
 		{cleanerRate + "=50", cleanerRate + "=52428800", "note", "wakes up"},
 		{cleanerRate + "=50", "message.max.bytes=2000000", "note", "wakes up"},
@@ -64,6 +66,10 @@ func TestMistypedValuesOfBrokers(t *testing.T) {
 		{"", loadFactor + "=0.000001", "outage:b", "0.9"},
 		{"", loadFactor + "=0.009", "note", "many passes"},
 		{"", loadFactor + "=90", "note", "between 0 and 1"},
+		{"", loadFactor + "=NaN", "outage:b", "0.9"},
+		{"", loadFactor + "=-Infinity", "outage:b", "0.9"},
+		{"", loadFactor + "=Infinity", "note", "between 0 and 1"},
+		{"", loadFactor + "=1e999", "note", "between 0 and 1"},
 		{"", loadFactor + "=?", "outage:b?", ""},
 
 		{"", cleanerBackoff + "=0", "note", "processor"},
@@ -71,7 +77,12 @@ func TestMistypedValuesOfBrokers(t *testing.T) {
 		{"log.cleanup.policy=delete", brokerMaxLag + "=50", "note", "milliseconds"},
 		{"log.cleanup.policy=delete", brokerMaxLag + "=86400000", "", ""},
 		{"", "log.cleaner.min.cleanable.ratio=1", "note", "never compacts"},
+		{"", "log.cleaner.min.cleanable.ratio=0x1p0d", "note", "never compacts"},
+		{"", "log.cleaner.min.cleanable.ratio=NaN", "note", "never compacts"},
+		{"", "log.cleaner.min.cleanable.ratio=-NaN", "note", "never compacts"},
+		{"", "log.cleaner.min.cleanable.ratio=nan", "", ""}, // brokers reject it
 		{brokerMaxLag + "=86400000", "log.cleaner.min.cleanable.ratio=1", "", ""},
+		{brokerMaxLag + "=86400000", "log.cleaner.min.cleanable.ratio=NaN", "", ""},
 
 		{"", connectionsOfIPs + "=batch.example:500,10.0.0.2:500", "note", "resolve batch.example."},
 		{"", connectionsOfIPs + "=10.0.0.300:500", "note", "resolve 10.0.0.300."},
