@@ -155,8 +155,8 @@ type reloadResult struct {
 	// after is the certificate that it serves now, if that is known. failure is the error of that handshake.
 	after   *x509.Certificate
 	failure error
-	// rejection is why the broker does not accept its files, if it has said so.
-	rejection string
+	// rejection is why the broker does not accept its files, if it has said so. loggedSecrets ends the warning about that.
+	rejection, loggedSecrets string
 }
 
 // confirmReloads warns about each listener that is not known to use its new files.
@@ -165,6 +165,9 @@ func (r rules) confirmReloads(ctx context.Context, planned configs.Planned, relo
 	end := time.Now().Add(reloadTime)
 	for _, one := range reloads {
 		result := reloadResult{reload: one, rejection: r.validateFiles(ctx, planned, one)}
+		if result.rejection != "" {
+			result.loggedSecrets = planned.LoggedSecrets(ctx, kafkaapi.ErrInvalidConfig)
+		}
 		if one.address != "" {
 			result = r.awaitCertificate(ctx, result, end)
 		}
@@ -284,7 +287,7 @@ func (r reloadResult) judge(planned configs.Planned) diag.Diagnostics {
 	if r.rejection != "" {
 		facts = append(facts, fmt.Sprintf("The broker rejects the files of listener %s, and keeps the former ones until it restarts: %s",
 			r.listener, display.Sentence(r.rejection)))
-		remedy = "Correct the file, " + again
+		remedy = "Correct the file, " + again + r.loggedSecrets
 	}
 	return diag.Diagnostics{diag.NewWarningDiagnostic(summary, configset.Scrub(strings.Join(facts, " "), planned.Secrets)+" "+remedy)}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
@@ -118,4 +119,18 @@ func serve(t *testing.T, handle func(net.Conn)) string {
 		}
 	}()
 	return listener.Addr().String()
+}
+
+func TestWarningsOfARejectionEndWithTheLoggedSecrets(t *testing.T) {
+	const logged = "\n\nThe log has secrets."
+	planned, _ := situation{set: keyIO + "=12", ofDefault: true}.plan()
+	ignoring := tooMany(4)
+	ignoring.loggedSecrets = logged
+	rejectedFiles := reloadResult{listener: "TLS", rejection: "Invalid keystore", loggedSecrets: logged}
+
+	for _, said := range []string{ignoring.warnIgnoring(planned).Detail(), rejectedFiles.judge(planned)[0].Detail()} {
+		if !strings.HasSuffix(said, logged) {
+			t.Errorf("The warning is %q", said)
+		}
+	}
 }

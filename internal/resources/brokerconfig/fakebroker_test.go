@@ -128,7 +128,8 @@ func (b *fakeBroker) describe(request *kmsg.DescribeConfigsRequest) kmsg.Respons
 				described.Configs = append(described.Configs, config)
 			}
 		}
-		if secret := b.config(asked.ResourceName, pluginSecret); secret.Value != nil {
+		isAsked := len(asked.ConfigNames) == 0 || slices.Contains(asked.ConfigNames, pluginSecret)
+		if secret := b.config(asked.ResourceName, pluginSecret); secret.Value != nil && isAsked {
 			secret.Value, secret.IsSensitive = nil, true
 			for i := range secret.ConfigSynonyms {
 				secret.ConfigSynonyms[i].Value = nil

@@ -3,8 +3,10 @@
 package brokerconfig_test
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
@@ -99,17 +101,7 @@ func TestCompressionInUpperCaseBesideASecret(t *testing.T) {
 
 	t.Run("KRaft rejects it", func(t *testing.T) {
 		b := startFakeBroker(t, kversion.Stable())
-		b.cluster.ControlKey(int16(kmsg.ApiVersions), func(request kmsg.Request) (kmsg.Response, error, bool) {
-			b.cluster.KeepControl()
-			response := &kmsg.ApiVersionsResponse{
-				Version:           request.GetVersion(),
-				FinalizedFeatures: []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "metadata.version", MaxVersionLevel: 7}},
-			}
-			kversion.Stable().EachMaxKeyVersion(func(key, newest int16) {
-				response.ApiKeys = append(response.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
-			})
-			return response, nil, true
-		})
+		b.actAsKRaft()
 
 		plan(b).One(t).Expect(t, "Kafka would reject", "only these values: gzip")
 		b.expectStored(t, acctest.Broker(0), configs{}) // this broker would store a validation
@@ -118,4 +110,126 @@ func TestCompressionInUpperCaseBesideASecret(t *testing.T) {
 	t.Run("old brokers take it", func(t *testing.T) {
 		plan(startFakeBrokers(t, []configs{{"log.retention.ms": "-1"}}, kversion.V3_2_0(), kmsg.DescribeQuorum)).NoErrors(t)
 	})
+}
+
+// actAsKRaft makes the provider trust the brokers with validate_only.
+func (b *fakeBroker) actAsKRaft() {
+	b.cluster.ControlKey(int16(kmsg.ApiVersions), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		b.cluster.KeepControl()
+		response := &kmsg.ApiVersionsResponse{
+			Version:           request.GetVersion(),
+			FinalizedFeatures: []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "metadata.version", MaxVersionLevel: 7}},
+		}
+		kversion.Stable().EachMaxKeyVersion(func(key, newest int16) {
+			response.ApiKeys = append(response.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
+		})
+		return response, nil, true
+	})
+}
+
+const loggedSecrets = `See "Passwords in broker logs" in the guide "Rules for broker configs".`
+
+// reject makes the brokers reject each change of a config with this code. They store no validation.
+func (b *fakeBroker) reject(key string, code *kerr.Error) {
+	b.rejectIf(key, code, func(string) bool { return true })
+}
+
+func (b *fakeBroker) rejectIf(key string, code *kerr.Error, rejects func(entity string) bool) {
+	b.cluster.ControlKey(int16(kmsg.IncrementalAlterConfigs), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		b.cluster.KeepControl()
+		alter, _ := request.(*kmsg.IncrementalAlterConfigsRequest)
+		result := kmsg.IncrementalAlterConfigsResponseResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: alter.Resources[0].ResourceName}
+		for _, config := range alter.Resources[0].Configs {
+			if config.Name == key && rejects(result.ResourceName) {
+				result.ErrorCode, result.ErrorMessage = code.Code, new("Invalid value for configuration "+key)
+			}
+		}
+
+		response := &kmsg.IncrementalAlterConfigsResponse{Version: alter.Version, Resources: []kmsg.IncrementalAlterConfigsResponseResource{result}}
+		return response, nil, result.ErrorCode != 0 || alter.ValidateOnly
+	})
+}
+
+func TestRejectionSaysThatSecretsMayBeInTheLog(t *testing.T) {
+	const level = "compression.gzip.level"
+
+	for name, c := range map[string]struct {
+		code                 *kerr.Error
+		isDeclared, isStored bool
+		namesLog             bool
+	}{
+		"a declared secret":        {code: kerr.InvalidRequest, isDeclared: true, namesLog: true},
+		"a secret of another tool": {code: kerr.InvalidConfig, isStored: true, namesLog: true},
+		"no secret":                {code: kerr.InvalidRequest},
+		"a policy":                 {code: kerr.PolicyViolation, isDeclared: true},
+	} {
+		onEachFakeEntity(t, name, func(t *testing.T, b *fakeBroker, entity acctest.Entity) {
+			t.Parallel() // each plan waits for its probe
+			b.actAsKRaft()
+			valid := declare(entity, nil).With("unmanaged_keys", []string{pluginSecret})
+			if c.isDeclared {
+				valid = valid.With("sensitive_config", configs{pluginSecret: topSecret})
+			}
+			if c.isStored {
+				b.dynamic[entity.Name][pluginSecret] = topSecret
+			}
+			existing, invalid := b.Resource(typeName), valid.With("config", configs{level: "99"})
+			b.Apply(existing, valid)
+			b.reject(level, c.code)
+
+			expect := func(said acctest.Diagnostic) {
+				t.Helper()
+				said.Expect(t, c.code.Message)
+				if c.namesLog {
+					said.Expect(t, "may have written the secrets of "+entity.String(), loggedSecrets)
+				} else if strings.Contains(said.Detail, "secrets") {
+					t.Errorf("The message speaks of secrets: %s", said)
+				}
+			}
+			for _, r := range []*acctest.Resource{existing, b.Resource(typeName)} {
+				b.Provider["plan_validation"] = "off"
+				expect(b.ApplyPlan(b.Plan(r, invalid)).Errors().One(t))
+			}
+
+			b.Provider["plan_validation"] = "warn"
+			plan := b.Plan(existing, invalid)
+			expect(plan.Diagnostics.OneWarning(t))
+			expect(b.ApplyPlan(plan).Errors().One(t))
+
+			b.Provider["plan_validation"] = "error"
+			expect(b.Plan(existing, invalid).Diagnostics.One(t))
+		})
+	}
+}
+
+func TestOnlyAChangeThatWasSentCanPutSecretsIntoTheLog(t *testing.T) {
+	const policy = "log.cleanup.policy"
+	b := startFakeBroker(t, kversion.V3_9_0())
+	b.actAsKRaft()
+	b.reject(policy, kerr.InvalidRequest)
+	config := declare(acctest.Broker(0), configs{policy: "deleted"}).With("sensitive_config", configs{pluginSecret: topSecret})
+
+	b.Provider["plan_validation"] = "error"
+	said := b.Plan(b.Resource(typeName), config).Diagnostics.Errors().One(t)
+	if said.Expect(t, "Kafka would reject"); strings.Contains(said.Detail, loggedSecrets) {
+		t.Errorf("The plan says: %s", said)
+	}
+
+	t.Log("Without the validation, nothing holds the change back.")
+	b.Provider["plan_validation"] = "off"
+	b.ApplyPlan(b.Plan(b.Resource(typeName), config)).Errors().One(t).Expect(t, loggedSecrets)
+}
+
+// The broker rejects the change, and the plan goes on because it also changes that broker.
+func TestWarningOfARejectionSaysThatSecretsMayBeInTheLog(t *testing.T) {
+	const level = "compression.gzip.level"
+	b := startFakeBrokers(t, []configs{hours("720"), hours("720")}, kversion.V3_9_0())
+	b.Provider["plan_validation"] = "error"
+	b.actAsKRaft()
+	b.rejectIf(level, kerr.InvalidRequest, func(entity string) bool { return entity == "" && b.cluster.CurrentNode() == 1 })
+
+	walk := b.Walk()
+	walk.Plan(b.Resource(typeName), declare(acctest.Broker(1), configs{level: "5"})).Diagnostics.NoErrors(t)
+	config := declare(acctest.ClusterDefault, configs{level: "6"}).With("sensitive_config", configs{pluginSecret: topSecret})
+	walk.Plan(b.Resource(typeName), config).Diagnostics.Warning(t, "Broker 1 does not accept").Expect(t, loggedSecrets)
 }

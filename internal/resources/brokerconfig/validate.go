@@ -59,6 +59,7 @@ func (r rules) validateAtEachBroker(ctx context.Context, planned configs.Planned
 
 	for i, v := range all {
 		all[i].edits = r.Run.BrokerEdits(kafkaapi.BrokerEntity(v.id))
+		all[i].loggedSecrets = planned.LoggedSecrets(ctx, v.err)
 	}
 
 	var topics []kafkaapi.TopicDescription

@@ -25,6 +25,8 @@ type verdict struct {
 	ignoresStored bool
 	// edits are the changes of its own configs that the plan has shown so far.
 	edits []runstate.BrokerEdit
+	// loggedSecrets ends a warning about its rejection.
+	loggedSecrets string
 }
 
 func (v verdict) accepts() bool { return v.err == nil }
@@ -256,7 +258,7 @@ func (v verdict) isReportedByInspect(planned configs.Planned) bool {
 func (v verdict) warnIgnoring(planned configs.Planned) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(fmt.Sprintf("Broker %d will not use the cluster default", v.id), fmt.Sprintf(
 		"The provider found that broker %d already ignores its stored configs. It also rejects them with this change: %s"+
-			"Correct that config in the cluster default or on the broker, and apply.", v.id, v.reason(planned)))
+			"Correct that config in the cluster default or on the broker, and apply.", v.id, v.reason(planned))+v.loggedSecrets)
 }
 
 func (v verdict) warnUndecided(planned configs.Planned) diag.Diagnostic {
@@ -266,5 +268,5 @@ func (v verdict) warnUndecided(planned configs.Planned) diag.Diagnostic {
 	}
 	return diag.NewWarningDiagnostic(fmt.Sprintf("Broker %d does not accept the planned cluster default yet", v.id),
 		verdicts{v}.reasons(planned)+"This plan also changes the broker's own configs. The apply asks the broker again, "+
-			"and stops before it writes the cluster default if the broker still rejects it. "+remedy)
+			"and stops before it writes the cluster default if the broker still rejects it. "+remedy+v.loggedSecrets)
 }

@@ -184,6 +184,8 @@ type Planned struct {
 	// Hidden are the keys whose values must not be shown, neither the old nor the new one: those
 	// that a sensitive map declares, or declared when it was last applied.
 	Hidden []string
+	// LoggedSecrets returns the end of a warning about a broker's rejection: a paragraph about secrets in its log, or "".
+	LoggedSecrets func(ctx context.Context, rejection error) string
 	// Validation is the provider's plan_validation.
 	Validation runstate.PlanValidation
 	// Replicas is that of the Request.

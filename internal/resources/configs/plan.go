@@ -355,7 +355,7 @@ func (o *operation) planned(change configset.Change) Planned {
 	}
 	return Planned{
 		Entity: o.Entity, Change: change, Declared: declared, Plain: slices.DeleteFunc(change.Keys(), isNotPlain), Reported: reported,
-		Last: o.lastOf(change), Secrets: o.Config.secrets(), Hidden: hiddenKeys(o.Config, o.State),
+		Last: o.lastOf(change), Secrets: o.Config.secrets(), Hidden: hiddenKeys(o.Config, o.State), LoggedSecrets: o.loggedSecrets,
 		Validation: o.Run.PlanValidation, Replicas: o.Replicas, Destroys: o.doing == destroying, IsTainted: o.isTainted,
 		ReloadStores: o.ReloadStores && o.doing == updating,
 	}

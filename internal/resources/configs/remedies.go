@@ -183,6 +183,7 @@ func (o *operation) rejection(ctx context.Context, summary string, err error, as
 		}
 		detail = diagnostics.Explain(err, remedy, o.Config.secrets()...)
 	}
+	detail += o.loggedSecrets(ctx, err)
 
 	var problem diag.Diagnostic = diag.NewErrorDiagnostic(summary, detail)
 	if asWarning {
