@@ -13,13 +13,13 @@ import (
 
 // harmsOfAStop names the partitions that suffer if the demoted brokers stop after the apply.
 func (w *work) harmsOfAStop() (notes []string) {
-	var lastCopies, belowMinimum []string
+	var lastCopies, belowMinimum []string // belowMinimum has the topic of each such partition
 	for p := range w.partitions {
 		switch {
 		case w.isDemoted(w.nextLeader(p)) && !slices.ContainsFunc(w.next(p), func(id int32) bool { return w.mayLead(p, id) }):
 			lastCopies = append(lastCopies, p.String())
 		case w.needsDemotedReplica(p):
-			belowMinimum = append(belowMinimum, p.String())
+			belowMinimum = append(belowMinimum, p.topic.Name)
 		}
 	}
 
@@ -29,10 +29,12 @@ func (w *work) harmsOfAStop() (notes []string) {
 			display.Count(len(lastCopies), "partition"), display.Names(lastCopies)))
 	}
 	if len(belowMinimum) > 0 {
-		notes = append(notes, fmt.Sprintf("If all demoted brokers stop, producers with acks=all fail in %s, because the other "+
-			"brokers have fewer replicas in sync than min.insync.replicas: %s. Before the stop, wait until enough of these "+
-			"replicas are in sync. If a partition has too few replicas, add more.",
-			display.Count(len(belowMinimum), "partition"), display.Names(belowMinimum)))
+		topics := slices.Compact(slices.Clone(belowMinimum))
+		notes = append(notes, fmt.Sprintf("If all demoted brokers stop, producers with acks=all fail in %s of %s: %s. "+
+			"The other brokers have fewer replicas in sync than min.insync.replicas. Since Kafka 3.7, consumers also get no new "+
+			"records there. Before the stop, wait until enough replicas are in sync. If a partition has too few replicas, add more "+
+			"or lower the minimum.",
+			display.Count(len(belowMinimum), "partition"), display.Count(len(topics), "topic"), display.Names(topics)))
 	}
 	return notes
 }

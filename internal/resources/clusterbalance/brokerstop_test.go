@@ -71,7 +71,7 @@ func TestPlanNamesThePartitionsThatNeedADemotedBroker(t *testing.T) {
 			c := newCluster(r, g.keep)
 			c.topics[0].partitions[0].isOwn = d.own
 
-			if said := belowMinimum(decided(t, c, g)); strings.Contains(said, "t-0") != tt.isNamed || (said != "") != tt.isNamed {
+			if said := belowMinimum(decided(t, c, g)); strings.Contains(said, "1 partition of 1 topic: t.") != tt.isNamed || (said != "") != tt.isNamed {
 				t.Errorf("The plan says %q", said)
 			}
 		})
@@ -108,14 +108,31 @@ func TestParagraphAboutTheMinimumCountsAllPartitions(t *testing.T) {
 		topic.configs = withMinimum("3")
 	}
 
-	const want = "If all demoted brokers stop, producers with acks=all fail in 18 partitions, because the other brokers have " +
-		"fewer replicas in sync than min.insync.replicas: hot-00-0, hot-01-0, "
+	const want = "If all demoted brokers stop, producers with acks=all fail in 18 partitions of 18 topics: hot-00, hot-01, "
 	w, _ := c.plan(t, demoting(2))
 	if said := belowMinimum(w); !strings.HasPrefix(said, want) || strings.Contains(said, "idle-17") || !strings.Contains(said, "wait until") {
 		t.Errorf("The plan says %q", said)
 	}
 	if title := w.summary(conditions{}).Summary(); title != planSummary {
 		t.Errorf("The title is %q", title)
+	}
+}
+
+func TestLargeTopicHidesNoOtherBelowTheMinimum(t *testing.T) {
+	c := (&busyCluster{described: onBrokers(3, 0)}).add("audit", 1, 0, 1, 2).add("payments", 1, 0, 3, 2)
+	large := c.topics[0]
+	large.lists, large.sizes, large.rates = slices.Repeat(large.lists, 12), slices.Repeat(large.sizes, 12), slices.Repeat(large.rates, 12)
+	for _, topic := range c.topics {
+		topic.configs = withMinimum("2")
+	}
+
+	g := demoting(2)
+	g.keep = []string{"*"}
+	w, _ := c.plan(t, g)
+	for _, want := range []string{"13 partitions of 2 topics: audit-00, payments-01.", "Since Kafka 3.7, consumers", "lower the minimum"} {
+		if said := belowMinimum(w); !strings.Contains(said, want) {
+			t.Errorf("The paragraph %q lacks %q", said, want)
+		}
 	}
 }
 
@@ -132,7 +149,7 @@ func TestOnlyADemotionReadsTheConfigsOfKeptTopics(t *testing.T) {
 
 	g.Demoted = []int32{2}
 	w, asked := c.plan(t, g)
-	if !slices.Equal(asked, []string{"kept-00"}) || !strings.Contains(belowMinimum(w), "kept-00-0") {
+	if !slices.Equal(asked, []string{"kept-00"}) || !strings.Contains(belowMinimum(w), "topic: kept-00.") {
 		t.Errorf("The plan reads the configs of %v, and says %q", asked, belowMinimum(w))
 	}
 	if w.isPending() || len(w.earlierApply().Resumed) > 0 {
