@@ -25,7 +25,8 @@ func (w *work) harmsOfAStop() (notes []string) {
 
 	if len(lastCopies) > 0 {
 		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s without a healthy replica on another broker "+
-			"that may lead: %s. These partitions go offline if their broker stops before another replica is in sync.",
+			"that may lead: %s. These partitions go offline if their broker stops before another replica is in sync. "+
+			"Those that allow unclean elections can lose records instead.",
 			display.Count(len(lastCopies), "partition"), display.Names(lastCopies)))
 	}
 	if len(belowMinimum) > 0 {

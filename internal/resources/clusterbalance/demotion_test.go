@@ -68,7 +68,8 @@ func TestDemotionBlamesNoCordonThatEndsWithAnEmptiedBroker(t *testing.T) {
 // The copy is not in sync yet, and the same plan may revert it in the resource of the topic.
 func TestPlanNamesALeaderWhoseSuccessorIsStillBeingCopied(t *testing.T) {
 	expectSays(t, decided(t, gainingReplica(1), demoting(1)), conditions{},
-		"still lead 1 partition", "may lead: t-0.", "go offline if their broker stops before another replica is in sync")
+		"still lead 1 partition", "may lead: t-0.", "go offline if their broker stops before another replica is in sync",
+		"allow unclean elections can lose records instead")
 }
 
 // The new replica cannot lead either.
