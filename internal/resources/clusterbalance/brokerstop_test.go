@@ -162,3 +162,16 @@ func TestOnlyADemotionReadsTheConfigsOfKeptTopics(t *testing.T) {
 		t.Errorf("Without the minimum, the plan says %q", belowMinimum(w))
 	}
 }
+
+func TestPlanMissesNoThrottleOfAKeptTopic(t *testing.T) {
+	c := (&busyCluster{described: onBrokers(3, 0)}).add("kept", 1, 0, 1, 2).add("orders", 1, 0, 3, 2)
+	for _, topic := range c.topics {
+		topic.configsErr = kafkaapi.ErrNotAuthorized
+	}
+
+	g := demoting(2)
+	g.keep = []string{"kept-*"}
+	w, _ := c.plan(t, g)
+	expectSays(t, w, conditions{}, `did not check the throttles and min.insync.replicas of topic "orders-01".`,
+		`did not check min.insync.replicas of topic "kept-00".`)
+}

@@ -265,17 +265,28 @@ func (w *work) absentBrokers() []int32 {
 }
 
 func (w *work) unreadConfigs() []string {
-	var names []string
+	var balanced, kept []string
 	var first error
 	for _, t := range w.topics {
-		if t.configsErr != nil {
-			names, first = append(names, t.Name), cmp.Or(first, t.configsErr)
+		switch {
+		case t.configsErr == nil:
+		case t.isKept: // the balance never looks at its throttle
+			kept = append(kept, t.Name)
+		default:
+			balanced = append(balanced, t.Name)
 		}
+		first = cmp.Or(first, t.configsErr)
 	}
 	if first == nil {
 		return nil
 	}
 
-	return []string{fmt.Sprintf("The provider did not check the throttles and min.insync.replicas of %s. %s",
-		display.TopicList(names), explain(first))}
+	var text string
+	if len(balanced) > 0 {
+		text = fmt.Sprintf("The provider did not check the throttles and min.insync.replicas of %s. ", display.TopicList(balanced))
+	}
+	if len(kept) > 0 {
+		text += fmt.Sprintf("The provider did not check min.insync.replicas of %s. ", display.TopicList(kept))
+	}
+	return []string{text + explain(first)}
 }
