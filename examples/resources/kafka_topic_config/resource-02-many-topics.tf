@@ -9,9 +9,25 @@ variable "topics" {
   }
 }
 
+data "kafka_topics" "all" {}
+
+locals {
+  missing_topics = setsubtract(keys(var.topics), data.kafka_topics.all.names)
+}
+
 resource "kafka_topic_config" "topic" {
-  for_each = var.topics
+  for_each = { for name, config in var.topics : name => config if !contains(local.missing_topics, name) }
 
   topic  = each.key
   config = each.value
+
+  # Without this, deleting a topic's line resets its configs, such as min.insync.replicas.
+  on_destroy = "keep"
+}
+
+check "topics_exist" {
+  assert {
+    condition     = length(local.missing_topics) == 0
+    error_message = "These topics do not exist: ${join(", ", local.missing_topics)}"
+  }
 }
