@@ -20,9 +20,13 @@ type Tiers interface {
 	TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset
 }
 
-// waitMemory is how long the result of a wait holds. The election after a reorder continues the wait of that reorder,
-// because a new one would have to catch up with the uploads since then.
-const waitMemory = 10 * time.Minute
+const (
+	// waitMemory is how long the result of a wait holds. The election after a reorder continues the wait of that reorder,
+	// because a new one would have to catch up with the uploads since then.
+	waitMemory = 10 * time.Minute
+	// unlimitedMemory is how long a topic counts as not limited. Another resource of the apply may give it a limit.
+	unlimitedMemory = 5 * time.Second
+)
 
 // followers decides when a follower of a limited topic may lead, for reassignments and elections alike. A follower
 // renews its tiered offset every 30 seconds, and a restart loses it. If it leads with an old one, it counts segments twice
@@ -114,7 +118,7 @@ func (f *followers) waitsOf(ctx context.Context, handovers []handover) map[kafka
 	f.mu.Lock()
 	for _, h := range handovers {
 		w, isKnown := f.waits[h.follower]
-		if !isKnown || time.Since(w.updated) > waitMemory {
+		if age := time.Since(w.updated); !isKnown || age > waitMemory || !w.isLimited && age > unlimitedMemory {
 			w = followerWait{wasOutOfSync: !slices.Contains(h.inSync, h.follower), wanted: -1, updated: time.Now()}
 			begun = append(begun, h.follower)
 		}
@@ -187,7 +191,7 @@ func (e *FollowerError) Error() string {
 // Remedy returns the sentences that say what to do.
 func (e *FollowerError) Remedy() string {
 	if e.failure != nil {
-		return fmt.Sprintf("Start broker %d or check its connection, and apply again.", e.broker)
+		return fmt.Sprintf("Check that broker %d is running and answers, and apply again.", e.broker)
 	}
 	return fmt.Sprintf(`Look for errors of tiered storage in the server.log of broker %d, and apply again. `+
 		`If that does not help, see the guide "Tiered storage".`, e.broker)

@@ -101,6 +101,23 @@ func TestTopicWithoutALimitIsAskedForNoOffset(t *testing.T) {
 	})
 }
 
+func TestElectionSeesALimitThatCameAfterItsReorder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTiered(1, 1, 2)
+		c.behindUntil(2, 2*renewal)
+
+		e := c.executor()
+		_, moveErr := e.Run(t.Context(), c.job("plain", 2, 1))
+		time.Sleep(renewal)
+		c.limitsPlain = true
+
+		if _, err := e.Elect(t.Context(), c, c.elections()); errors.Join(moveErr, err) != nil {
+			t.Fatal(moveErr, err)
+		}
+		expectAt(t, c.elected, "plain", 2*renewal)
+	})
+}
+
 func TestMoveGivesUpOnAFollowerThatStaysBehind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTiered(1, 2, 1)
@@ -128,7 +145,7 @@ func TestSilentFollowerIsNotKnownToBeReady(t *testing.T) {
 		c.hung = []int32{2}
 
 		outcome, _ := c.executor().Run(t.Context(), c.job("orders", 2, 1))
-		expectLate(t, c, outcome.Rejected, "is not known to have caught up", "did not answer ListOffsets", "check its connection")
+		expectLate(t, c, outcome.Rejected, "is not known to have caught up", "did not answer ListOffsets", "is running and answers")
 		expectAt(t, c.moved, "orders", never)
 		if blocked := time.Duration(c.lookups[2]) * requestTimeout; blocked > patience/3 {
 			t.Errorf("It has held up the other partitions for %s", blocked)

@@ -29,6 +29,8 @@ type tiered struct {
 	offsets map[int32]func(time.Duration) int64
 	// hung brokers let each lookup time out.
 	hung []int32
+	// limitsPlain: the topic "plain" has got a limit.
+	limitsPlain bool
 
 	moved, elected map[string]time.Duration
 	// configReads and lookups count the replicas that were asked for.
@@ -92,7 +94,7 @@ func (c *tiered) LimitedReplicas(_ context.Context, replicas []kafkaapi.Replica)
 	limited := map[kafkaapi.Replica]bool{}
 	for _, r := range replicas {
 		c.configReads++
-		limited[r] = r.Topic == "orders"
+		limited[r] = r.Topic == "orders" || c.limitsPlain
 	}
 	return limited
 }
