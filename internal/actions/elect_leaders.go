@@ -79,7 +79,11 @@ func electLeaders(ctx context.Context, run *runstate.Run, config electLeadersCon
 	diags.Append(rejectedLeaders(elections.Rejected, preferred)...)
 	elected := display.Count(elections.Count, "partition")
 	if err != nil {
-		diags.AddError(electLeadersFailure, fmt.Sprintf("%s Kafka has already elected the leaders of %s.", diagnostics.Explain(err, ""), elected))
+		detail := diagnostics.Explain(err, "")
+		if elections.Count > 0 {
+			detail += fmt.Sprintf(" Kafka has already elected the leaders of %s.", elected)
+		}
+		diags.AddError(electLeadersFailure, detail)
 		return diags
 	}
 
