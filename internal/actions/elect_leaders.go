@@ -75,7 +75,7 @@ func electLeaders(ctx context.Context, run *runstate.Run, config electLeadersCon
 	if len(preferred) > 0 {
 		p.report("Electing the preferred leaders of %s", display.Count(len(preferred), "partition"))
 	}
-	elections, err := run.Executor.Elect(ctx, run.Kafka, needed)
+	elections, err := run.Executor.Elect(ctx, needed)
 	diags.Append(rejectedLeaders(elections.Rejected, preferred)...)
 	elected := display.Count(elections.Count, "partition")
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
 // A throttled reassignment can take hours. The provider must not open a connection each minute.
@@ -30,7 +31,8 @@ func TestLongReassignmentKeepsItsConnectionsAndGoroutines(t *testing.T) {
 		network := &memoryNetwork{}
 		fake := slowReassignment(t, network, 31*time.Minute)
 		client := kafkaapi.NewClient(kafkaapi.Options{BootstrapServers: fake.ListenAddrs(), Dialer: network})
-		executor := reassign.New(client, reassign.Settings{ThrottleBytesPerSecond: bytesPerSecond, StallTimeout: time.Hour})
+		run := runstate.Run{Kafka: client, Reassignment: reassign.Settings{ThrottleBytesPerSecond: bytesPerSecond, StallTimeout: time.Hour}}
+		executor := run.NewExecutor()
 		start := time.Now()
 		done := make(chan struct{})
 		go func() {

@@ -15,11 +15,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/poll"
 )
 
-// Elector has the request of an election; *kafkaapi.Client implements it.
-type Elector interface {
-	ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (map[string]map[int32]error, error)
-}
-
 // maxElections is how many partitions one request elects. KRaft writes at most 10,000 records for a request.
 const maxElections = 1000
 
@@ -57,7 +52,7 @@ func (e Election) handover() handover {
 
 // Elect makes the first replicas of partitions their leaders, each as soon as it is ready for that. An error comes with
 // the result of the other elections. It has a *FollowerError, or is that of a whole request.
-func (e *Executor) Elect(ctx context.Context, kafka Elector, elections []Election) (Elections, error) {
+func (e *Executor) Elect(ctx context.Context, elections []Election) (Elections, error) {
 	result := Elections{Elected: kafkaapi.TopicPartitions{}}
 	var late lateFollowers
 
@@ -90,7 +85,7 @@ func (e *Executor) Elect(ctx context.Context, kafka Elector, elections []Electio
 			}
 			return true
 		})
-		return len(elections) == 0, result.request(ctx, kafka, ready)
+		return len(elections) == 0, result.request(ctx, e.kafka, ready)
 	})
 
 	if err == nil && len(late) > 0 {
@@ -136,7 +131,7 @@ func (late lateFollowers) Error() string {
 func (late lateFollowers) Unwrap() error { return late[0].Err }
 
 // request has Kafka elect the leaders of partitions, and adds the outcomes.
-func (e *Elections) request(ctx context.Context, kafka Elector, partitions kafkaapi.TopicPartitions) error {
+func (e *Elections) request(ctx context.Context, kafka Kafka, partitions kafkaapi.TopicPartitions) error {
 	for _, batch := range batchesOf(partitions) {
 		rejected, err := kafka.ElectPreferredLeaders(ctx, batch)
 		if err != nil {

@@ -28,6 +28,15 @@ type Kafka interface {
 	HasReportedSpace(broker int32) bool
 	Reassign(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error
 	ReassignKeepingCounts(ctx context.Context, replicas map[string]map[int32][]int32) map[string]map[int32]error
+	ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (map[string]map[int32]error, error)
+}
+
+// Cluster is Kafka with the facts that decide whether a follower may lead.
+type Cluster interface {
+	Kafka
+	// LimitedReplicas reports for each replica whether its topic is tiered and has a retention.bytes there, or may have.
+	LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool
+	TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset
 }
 
 // Settings are the provider's reassignment block.
@@ -176,24 +185,18 @@ type Executor struct {
 }
 
 // New returns an executor. Settings that are zero get their defaults.
-func New(kafka Kafka, settings Settings) *Executor {
+func New(kafka Cluster, settings Settings) *Executor {
 	settings.MaxMovesPerBroker = cmp.Or(settings.MaxMovesPerBroker, DefaultMaxMovesPerBroker)
 	settings.StallTimeout = cmp.Or(settings.StallTimeout, DefaultStallTimeout)
 	return &Executor{
 		kafka:         kafka,
 		settings:      settings,
 		throttler:     throttle.New(kafka, settings.ThrottleBytesPerSecond),
-		followers:     followers{timeout: settings.StallTimeout, waits: map[kafkaapi.Replica]followerWait{}},
+		followers:     followers{kafka: kafka, timeout: settings.StallTimeout, waits: map[kafkaapi.Replica]followerWait{}},
 		wake:          make(chan struct{}, 1),
 		lastDeparture: map[int32]time.Time{},
 		warnedOf:      map[int32]bool{},
 	}
-}
-
-// WithTiers makes a new executor wait for the followers of limited topics, and returns it.
-func (e *Executor) WithTiers(tiers Tiers) *Executor {
-	e.followers.tiers = tiers
-	return e
 }
 
 // Run runs a job and returns when all its partitions are done, rejected or given up. The error says

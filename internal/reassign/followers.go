@@ -13,13 +13,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
 
-// Tiers has the facts about tiered storage that decide whether a follower may lead.
-type Tiers interface {
-	// LimitedReplicas reports for each replica whether its topic is tiered and has a retention.bytes there, or may have.
-	LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool
-	TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset
-}
-
 const (
 	// waitMemory is how long the result of a wait holds. The election after a reorder continues the wait of that reorder,
 	// because a new one would have to catch up with the uploads since then.
@@ -32,8 +25,7 @@ const (
 // renews its tiered offset every 30 seconds, and a restart loses it. If it leads with an old one, it counts segments twice
 // against retention.bytes, and deletes records (KAFKA-20732).
 type followers struct {
-	// tiers is nil if no topic is limited.
-	tiers   Tiers
+	kafka   Cluster
 	timeout time.Duration
 
 	mu    sync.Mutex
@@ -78,7 +70,7 @@ func (w followerWait) isReady() bool { return w.behindSince.IsZero() }
 // check asks the followers once, and returns the state of their waits. It asks a follower that was ready again, because
 // its broker may have restarted since.
 func (f *followers) check(ctx context.Context, handovers []handover) map[kafkaapi.Replica]followerWait {
-	if f.tiers == nil || len(handovers) == 0 {
+	if len(handovers) == 0 {
 		return nil
 	}
 
@@ -96,7 +88,7 @@ func (f *followers) check(ctx context.Context, handovers []handover) map[kafkaap
 			}
 		}
 	}
-	offsets := f.tiers.TieredOffsets(ctx, asked)
+	offsets := f.kafka.TieredOffsets(ctx, asked)
 
 	for _, h := range handovers {
 		if w := waits[h.follower]; w.isLimited {
@@ -126,7 +118,7 @@ func (f *followers) waitsOf(ctx context.Context, handovers []handover) map[kafka
 	}
 	f.mu.Unlock()
 
-	for follower, isLimited := range f.tiers.LimitedReplicas(ctx, begun) {
+	for follower, isLimited := range f.kafka.LimitedReplicas(ctx, begun) {
 		w := waits[follower]
 		w.isLimited = isLimited
 		waits[follower] = w

@@ -93,7 +93,7 @@ func TestTopicWithoutALimitIsAskedForNoOffset(t *testing.T) {
 
 		e := c.executor()
 		_, moveErr := e.Run(t.Context(), c.job("plain", 2, 1))
-		_, electErr := e.Elect(t.Context(), c, c.elections())
+		_, electErr := e.Elect(t.Context(), c.elections())
 		expectAt(t, c.elected, "plain", 0)
 		if err := errors.Join(moveErr, electErr); err != nil || c.configReads != 1 || len(c.lookups) > 0 {
 			t.Errorf("It has read %d configs, and the offsets %v: %v", c.configReads, c.lookups, err)
@@ -111,7 +111,7 @@ func TestElectionSeesALimitThatCameAfterItsReorder(t *testing.T) {
 		time.Sleep(renewal)
 		c.limitsPlain = true
 
-		if _, err := e.Elect(t.Context(), c, c.elections()); errors.Join(moveErr, err) != nil {
+		if _, err := e.Elect(t.Context(), c.elections()); errors.Join(moveErr, err) != nil {
 			t.Fatal(moveErr, err)
 		}
 		expectAt(t, c.elected, "plain", 2*renewal)
@@ -133,7 +133,7 @@ func TestMoveGivesUpOnAFollowerThatStaysBehind(t *testing.T) {
 		expectAt(t, c.moved, "plain", 0)
 
 		t.Log("An election of the same follower does not wait again.")
-		_, err = e.Elect(t.Context(), c, c.elections())
+		_, err = e.Elect(t.Context(), c.elections())
 		expectLate(t, c, err)
 		expectAt(t, c.elected, "orders", never)
 	})
@@ -162,7 +162,7 @@ func TestHungLeaderIsLeftOut(t *testing.T) {
 
 		e := c.executor()
 		_, moveErr := e.Run(t.Context(), c.job("orders", 2, 3, 1))
-		_, electErr := e.Elect(t.Context(), c, c.elections()[:1])
+		_, electErr := e.Elect(t.Context(), c.elections()[:1])
 		expectAt(t, c.moved, "orders", renewal) // broker 3 has shown the offset
 		expectAt(t, c.elected, "orders", renewal)
 		if err := errors.Join(moveErr, electErr); err != nil || c.lookups[1] != 1 {
@@ -198,7 +198,7 @@ func TestReorderOfABusyTopicWaitsOnce(t *testing.T) {
 
 		e := c.executor()
 		_, moveErr := e.Run(t.Context(), c.job("orders", 2, 1))
-		_, electErr := e.Elect(t.Context(), c, c.elections()[:1])
+		_, electErr := e.Elect(t.Context(), c.elections()[:1])
 		if err := errors.Join(moveErr, electErr); err != nil {
 			t.Fatal(err)
 		}
@@ -227,7 +227,7 @@ func TestElectionAsksTheFollowerOfAReorderAgain(t *testing.T) {
 				clear(c.offsets)
 				c.behindUntil(2, tt.pause+renewal)
 
-				if _, err := e.Elect(t.Context(), c, c.elections()[:1]); errors.Join(moveErr, err) != nil {
+				if _, err := e.Elect(t.Context(), c.elections()[:1]); errors.Join(moveErr, err) != nil {
 					t.Fatal(moveErr, err)
 				}
 				expectAt(t, c.elected, "orders", tt.pause+renewal)
@@ -258,7 +258,7 @@ func TestElectionWaitsForTheFollower(t *testing.T) {
 					c.later(renewal, func() { tt.change(c) })
 				}
 
-				result, err := c.executor().Elect(t.Context(), c, c.elections())
+				result, err := c.executor().Elect(t.Context(), c.elections())
 				expectAt(t, c.elected, "plain", 0)
 				expectAt(t, c.elected, "orders", tt.elected)
 				if tt.elected == never {
@@ -280,7 +280,7 @@ func TestElectionDoesNotWaitForADeletedTopic(t *testing.T) {
 		c.behindUntil(2, never)
 		c.later(renewal, func() { delete(c.partitions, "orders") })
 
-		result, err := c.executor().Elect(t.Context(), c, c.elections())
+		result, err := c.executor().Elect(t.Context(), c.elections())
 		if took := time.Since(c.start); err != nil || len(result.Unknown) != 1 || took > 2*renewal {
 			t.Errorf("%+v after %s: %v", result, took, err)
 		}
@@ -298,7 +298,7 @@ func TestFollowerOutOfSyncIsNotElected(t *testing.T) {
 				change(c.partitions["orders"])
 				change(c.partitions["plain"])
 
-				result, err := c.executor().Elect(t.Context(), c, c.elections())
+				result, err := c.executor().Elect(t.Context(), c.elections())
 				if err != nil || len(result.Rejected) != 1 || !errors.Is(result.Rejected[0].Err, kafkaapi.ErrPreferredLeaderNotAvailable) {
 					t.Errorf("%+v, %v", result, err)
 				}
@@ -318,7 +318,7 @@ func TestInterruptEndsTheWaitForAFollower(t *testing.T) {
 
 		e := c.executor()
 		outcome, moveErr := e.Run(ctx, c.job("orders", 2))
-		_, electErr := e.Elect(ctx, c, c.elections()[:1])
+		_, electErr := e.Elect(ctx, c.elections()[:1])
 		if !errors.Is(moveErr, context.Canceled) || !errors.Is(electErr, context.Canceled) || len(outcome.Waiting) != 1 {
 			t.Errorf("%+v, %v, %v", outcome, moveErr, electErr)
 		}

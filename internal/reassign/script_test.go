@@ -69,6 +69,18 @@ func (s *scripted) RegisteredBrokers(context.Context) (all []kafkaapi.Broker, co
 	return all, false, nil
 }
 
+func (*scripted) LimitedReplicas(context.Context, []kafkaapi.Replica) map[kafkaapi.Replica]bool {
+	return nil
+}
+
+func (*scripted) TieredOffsets(context.Context, map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
+	return nil
+}
+
+func (*scripted) ElectPreferredLeaders(context.Context, kafkaapi.TopicPartitions) (map[string]map[int32]error, error) {
+	panic("an election")
+}
+
 func (s *scripted) Cluster(context.Context) (kafkaapi.Cluster, error) {
 	var c kafkaapi.Cluster
 	for id := range int32(6) {

@@ -76,7 +76,7 @@ func (c *tiered) later(after time.Duration, change func()) {
 	})
 }
 
-func (c *tiered) executor() *Executor { return New(c, Settings{StallTimeout: patience}).WithTiers(c) }
+func (c *tiered) executor() *Executor { return New(c, Settings{StallTimeout: patience}) }
 
 func (c *tiered) job(topic string, to ...int32) Job {
 	return Job{Topic: topic, AnyHealth: true, Moves: []Move{{From: c.partitions[topic].Replicas, To: to}}}

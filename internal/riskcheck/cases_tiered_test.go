@@ -41,7 +41,7 @@ func tieredMoveCases() cases {
 
 	return cases{
 		harm: scenarios{
-			"a new first replica":     {given: limited, change: away(1, 2), want: found, unsent: []request{readSizes, readTieredOffsets}},
+			"a new first replica":     {given: limited, change: away(1, 2), want: found, unsent: []request{readSizes}},
 			"an apply":                {given: limited, change: &Moves{ByTopic: away(1, 2).ByTopic, written: &Written{}}, want: found},
 			"the only replica":        {given: limited, change: away(1), want: found},
 			"a limit of 0":            {given: orders(tieredOn + " retention.bytes=0"), change: away(1, 2), want: found},

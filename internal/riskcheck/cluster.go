@@ -32,7 +32,6 @@ type cluster interface {
 	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
 	DescribeAllReplicas(ctx context.Context, brokers []int32) []kafkaapi.BrokerLogDirs
 	FirstOffsetsAt(ctx context.Context, broker int32, topic string, partitions []int32) (map[int32]int64, error)
-	TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset
 	NewOffsetReader() offsetReader
 	NewWriteReader(window time.Duration) topicReader[kafkaapi.TopicWrites]
 	NewLogReader() topicReader[kafkaapi.TopicLogs]

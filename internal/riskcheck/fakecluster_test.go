@@ -82,7 +82,6 @@ const (
 	readProducers     request = "producers"
 	readQuotas        request = "quotas"
 	readSizes         request = "sizes"
-	readTieredOffsets request = "tiered offsets"
 	readTopicConfigs  request = "topic configs"
 	readTopicNames    request = "topic names"
 	readTransactions  request = "transactions"

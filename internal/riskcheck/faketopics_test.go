@@ -166,15 +166,6 @@ func (c *fakeCluster) FirstOffsetsAt(_ context.Context, broker int32, topic stri
 	return first, nil
 }
 
-// TieredOffsets answers that nothing is in tiered storage.
-func (c *fakeCluster) TieredOffsets(_ context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
-	offsets := map[kafkaapi.Replica]kafkaapi.TieredOffset{}
-	for r := range replicas {
-		offsets[r] = kafkaapi.TieredOffset{Offset: -1, Err: c.send(readTieredOffsets)}
-	}
-	return offsets
-}
-
 type fakeOffsets struct{ *fakeCluster }
 
 func (c *fakeCluster) NewOffsetReader() offsetReader { return fakeOffsets{c} }

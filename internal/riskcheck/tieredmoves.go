@@ -87,8 +87,3 @@ func (f *Facts) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica
 	}
 	return limited
 }
-
-// TieredOffsets asks replicas anew, unless their broker has just let a lookup time out.
-func (f *Facts) TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
-	return f.kafka.TieredOffsets(ctx, replicas)
-}

@@ -4,26 +4,26 @@ package runstate
 
 import (
 	"context"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
+
+// silenceMemory is how long the executor does without the offsets of a broker that has let them time out.
+const silenceMemory = 5 * time.Second
 
 // NewExecutor returns the executor for a run that is connected.
 func (r *Run) NewExecutor() *reassign.Executor {
-	return reassign.New(r.Kafka, r.Reassignment).WithTiers(tiers{r})
+	return reassign.New(executorCluster{Leaders: r.Kafka.NewLeaders(silenceMemory), run: r}, r.Reassignment)
 }
 
-// tiers answers with the facts of the apply, so that the executor and the risk checks agree on the limited topics.
-type tiers struct{ run *Run }
-
-func (t tiers) facts() *riskcheck.Facts { return t.run.ApplyFacts().Recent() }
-
-func (t tiers) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
-	return t.facts().LimitedReplicas(ctx, replicas)
+// executorCluster adds the facts of the apply to a client, so that the executor and the risk checks agree on the limited topics.
+type executorCluster struct {
+	*kafkaapi.Leaders
+	run *Run
 }
 
-func (t tiers) TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
-	return t.facts().TieredOffsets(ctx, replicas)
+func (c executorCluster) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
+	return c.run.ApplyFacts().Recent().LimitedReplicas(ctx, replicas)
 }

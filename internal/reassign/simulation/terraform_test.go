@@ -47,7 +47,7 @@ type server struct {
 
 func newServer(c *cluster, settings reassign.Settings) server {
 	// The risk checks of an apply get no client, so they find nothing. A failed check would rule out the write rates.
-	run := &runstate.Run{Reassignment: settings, Executor: reassign.New(c, settings).WithTiers(c)}
+	run := &runstate.Run{Reassignment: settings, Executor: reassign.New(c, settings)}
 	run.ApplyFacts()
 
 	// The client has no address. It only marks the run as connected.

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -24,7 +25,8 @@ func (b bench) run(e *reassign.Executor, topic string, moves ...throttle.Move) {
 }
 
 func executor(client *kafkaapi.Client, bytesPerSecond int64) *reassign.Executor {
-	return reassign.New(client, reassign.Settings{ThrottleBytesPerSecond: bytesPerSecond})
+	run := runstate.Run{Kafka: client, Reassignment: reassign.Settings{ThrottleBytesPerSecond: bytesPerSecond}}
+	return run.NewExecutor()
 }
 
 // Brokers copy no faster than the throttle, and nothing is left afterwards. A busy machine only slows the copy, so the

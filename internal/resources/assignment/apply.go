@@ -414,7 +414,7 @@ func (a *applying) elect(ctx context.Context, partitions []int32) ([]int32, erro
 	if len(partitions) == 0 {
 		return nil, nil
 	}
-	elections, err := a.run.Executor.Elect(ctx, a.kafka, a.now.elections(partitions))
+	elections, err := a.run.Executor.Elect(ctx, a.now.elections(partitions))
 	if _, answered := errors.AsType[*kafkaapi.Error](err); !answered && errors.Is(err, kafkaapi.ErrUnsupported) {
 		a.diags.AddWarning(fmt.Sprintf("Leaders of topic %q were not elected", a.Topic),
 			"The replicas are as declared, but this cluster does not support ElectLeaders, which Kafka has since version 2.2. Set elect_preferred_leaders = false.")

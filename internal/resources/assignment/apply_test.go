@@ -57,6 +57,14 @@ func (s *scripted) AllReassignments(context.Context) (map[string]map[int32]kafka
 	return nil, nil
 }
 
+func (*scripted) LimitedReplicas(context.Context, []kafkaapi.Replica) map[kafkaapi.Replica]bool {
+	return nil
+}
+
+func (*scripted) TieredOffsets(context.Context, map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
+	return nil
+}
+
 func (s *scripted) AlterConfigs(context.Context, []kafkaapi.Alteration, bool) []kafkaapi.AlterResult {
 	panic("a write")
 }

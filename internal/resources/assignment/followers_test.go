@@ -66,7 +66,7 @@ func TestStateAfterAFollowerThatIsNotReady(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				run := &runstate.Run{Executor: reassign.New(tt.kafka, reassign.Settings{}).WithTiers(tt.kafka)}
+				run := &runstate.Run{Executor: reassign.New(tt.kafka, reassign.Settings{})}
 				a := &applying{
 					Part: &Part{run: run, kafka: tt.kafka}, Topic: "orders", State: &Fields{},
 					before: placement.Assignment{tt.kafka.replicas}, wanted: placement.Assignment{{2, 1}}, wait: true,

@@ -35,7 +35,6 @@ type Kafka interface {
 	AddPartitions(ctx context.Context, added kafkaapi.NewPartitions, validateOnly bool) error
 	BlameAwayBrokers(ctx context.Context, err error) error
 	AwaitBrokers(ctx context.Context, write func() error) error
-	ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (map[string]map[int32]error, error)
 }
 
 // Part manages the partitions and replicas of topics.

@@ -13,7 +13,6 @@ import (
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
@@ -27,7 +26,9 @@ func TestUndeclaredReplicasStayAsKafkaPlacedThem(t *testing.T) {
 	cluster, ctx := testbed.Shared(t), t.Context()
 	client := kafkaapi.NewClient(kafkaapi.Options{BootstrapServers: cluster.BootstrapServers()})
 	t.Cleanup(func() { _ = client.Close() })
-	part := New(&runstate.Run{Kafka: client, Executor: reassign.New(client, reassign.Settings{})})
+	run := &runstate.Run{Kafka: client}
+	run.Executor = run.NewExecutor()
+	part := New(run)
 	topic := testbed.UniqueName(t)
 	config := Fields{
 		Assignment: types.MapNull(replicaLists), SkipChecks: types.SetNull(types.StringType),

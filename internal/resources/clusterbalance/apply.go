@@ -318,7 +318,7 @@ func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job) (unlocks
 // elect makes the first replicas of partitions their leaders, and waits until all brokers show that. The work gets the
 // new leaders.
 func (a *applying) elect(ctx context.Context, w *work) {
-	elections, err := a.run.Executor.Elect(ctx, a.kafka, w.elections())
+	elections, err := a.run.Executor.Elect(ctx, w.elections())
 	if err != nil {
 		a.diags.AddError(failureSummary, "Some leaders were not elected. "+explain(err))
 		return

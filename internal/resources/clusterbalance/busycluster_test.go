@@ -131,7 +131,7 @@ func (c *busyCluster) read(g goal) *cluster {
 
 // applying returns an apply whose risk checks find nothing.
 func (c *busyCluster) applying(g goal) *applying {
-	run := &runstate.Run{Executor: reassign.New(c, reassign.Settings{MaxMovesPerBroker: 100, StallTimeout: time.Hour}).WithTiers(c)}
+	run := &runstate.Run{Executor: reassign.New(c, reassign.Settings{MaxMovesPerBroker: 100, StallTimeout: time.Hour})}
 	return &applying{run: run, kafka: c, goal: g, earlier: earlier{demotion: c.noted.Demotion}, moved: map[string]bool{}}
 }
 

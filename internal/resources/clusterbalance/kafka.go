@@ -25,7 +25,6 @@ type Kafka interface {
 	FirstOffsets(ctx context.Context, replicas []kafkaapi.Replica) (map[kafkaapi.Replica]int64, error)
 	DescribeTopics(ctx context.Context, names []string) []kafkaapi.TopicDescription
 	WithConfiguredCordons(ctx context.Context, responses []kafkaapi.BrokerLogDirs) []kafkaapi.BrokerLogDirs
-	ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (map[string]map[int32]error, error)
 	AwaitPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions)
 }
 
