@@ -86,7 +86,7 @@ func (a *applying) balance(ctx context.Context) {
 		}
 
 		a.run.ApplyFacts().AskSilentBrokers()
-		a.run.ApplyFacts().Expire() // earlier rounds have changed them
+		a.run.ApplyFacts().Expire() // the facts may still have the replicas from before the last round
 		part.findInterimLists(ctx, a.run.ApplyFacts().Recent())
 		if a.diags.Append(a.obstacles(ctx, part)...); a.diags.HasError() {
 			break

@@ -36,7 +36,7 @@ func (w *work) presentFirst(p *partition) []int32 {
 		return nil
 	}
 
-	// The planned leader or the present one saves a change of the leader.
+	// With the planned leader or the present one first, the leader changes once instead of twice.
 	present := placement.Added(copies, next)
 	choices := slices.Concat([]int32{next[0], p.Leader}, present)
 	i := slices.IndexFunc(choices, func(id int32) bool { return slices.Contains(present, id) && w.mayLead(p, id) })
