@@ -22,13 +22,10 @@ func (c Inheritance) MayInheritTieredLimit() bool {
 	return c.IsTiered() && !isOwn
 }
 
-// HasTieredLimit reports whether the topic is tiered and has a retention.bytes at one of its brokers when the moves of a
-// request begin. Only the edits of that request count, because others may be planned or written later.
-func (c Inheritance) HasTieredLimit(request string) bool {
-	own := slices.DeleteFunc(slices.Clone(c.Others), func(e Edit) bool { return e.Request != request })
-
+// HasTieredLimit reports whether the topic is tiered and has a retention.bytes at one of its brokers after the other edits.
+func (c Inheritance) HasTieredLimit() bool {
 	return slices.ContainsFunc(c.brokerIDs(), func(id int32) bool {
-		change := c.view(id, own, TieredLimitKeys(), false)
+		change := c.view(id, c.Others, TieredLimitKeys(), false)
 		mayStayTiered := change.isTiered() && change.will(remoteStorage) == Unknown
 		return (configset.IsTrue(change.will(remoteStorage)) || mayStayTiered) && limitOf(change.will(retentionBytes)) < math.MaxInt64
 	})

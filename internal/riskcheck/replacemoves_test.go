@@ -111,7 +111,7 @@ type ending func()
 
 func (end ending) record(*Facts) { end() }
 
-func TestHasTieredLimit(t *testing.T) {
+func TestIsLimited(t *testing.T) {
 	unlimited := given{ordersOn23(tieredOn)}
 	for name, tt := range map[string]struct {
 		given given
@@ -121,14 +121,15 @@ func TestHasTieredLimit(t *testing.T) {
 		"the cluster default":   {unlimited.and(defaultHas(brokerLimit)), true},
 		"one broker":            {unlimited.and(brokerHas(3, brokerLimit)), true},
 		"few rights":            {unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), true},
-		"a silent broker":       {unlimited.and(down(3)), true},
+		"a silent broker":       {unlimited.and(down(3)), false},
+		"it has the default":    {unlimited.and(down(3), defaultHas(brokerLimit)), true},
 		"no limit":              {unlimited, false},
 		"a limit without tiers": {given{ordersOn23("retention.bytes=5"), down(3)}, false},
 	} {
 		a := applyTo(t, tt.given)
 		options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.TieredLimitKeys()}
 		described := a.cluster.DescribeConfigs(t.Context(), []kafkaapi.Entity{kafkaapi.Topic("orders")}, options)[0]
-		if a.Separate().HasTieredLimit(t.Context(), described, []int32{1, 2, 3}) != tt.want {
+		if a.Separate().IsLimited(t.Context(), described, []int32{1, 2, 3}) != tt.want {
 			t.Errorf("%s: want %t", name, tt.want)
 		}
 	}

@@ -30,17 +30,16 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 	limited := map[string][]risk.Move{}
 	options := kafkaapi.DescribeConfigsOptions{Synonyms: true, Keys: risk.TieredLimitKeys()}
 	for _, described := range f.kafka.DescribeConfigs(ctx, entities, options) {
-		if described.Err != nil {
-			continue
+		name := described.Entity.Name
+		var leaders []int32
+		for _, move := range moves[name] {
+			leaders = append(leaders, move.To)
 		}
 
-		// The new leader applies the retention, so its defaults count, and not those of the broker that has answered.
-		name, base := described.Entity.Name, layersOf(described)
-		topic := risk.Inheritance{Own: base[risk.TopicLevel], Brokers: map[int32]risk.Layers{}, Others: m.earlier.edits(name)}
-		for _, move := range moves[name] {
-			topic.Brokers[move.To] = completed(f.sharedLayers(ctx, described.Entity, move.To).Layers, base)
-		}
-		if topic.HasTieredLimit(moves[name][0].Request) {
+		// Only the edits of the same request count, because others may be planned or written later.
+		isOfOther := func(e risk.Edit) bool { return e.Request != moves[name][0].Request }
+		edits := slices.DeleteFunc(slices.Clone(m.earlier.edits(name)), isOfOther)
+		if described.Err == nil && f.IsLimited(ctx, described, leaders, edits...) {
 			limited[name] = moves[name]
 		}
 	}
@@ -54,20 +53,28 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 	})
 }
 
-// HasTieredLimit reports whether a topic is tiered, and has a retention.bytes at one of the brokers or may have one there.
-// described has risk.TieredLimitKeys.
-func (f *Facts) HasTieredLimit(ctx context.Context, described kafkaapi.EntityConfigs, brokers []int32) bool {
-	own := risk.Inheritance{Own: described.OwnValues(), Brokers: map[int32]risk.Layers{risk.AnyBroker: {}}}
-	if !own.MayInheritTieredLimit() {
-		return own.HasTieredLimit("")
+// IsLimited reports whether a topic is tiered and has a retention.bytes at one of some brokers, after some edits. A new
+// leader applies its own defaults. A topic whose configs cannot be read counts as limited. described has risk.TieredLimitKeys.
+func (f *Facts) IsLimited(ctx context.Context, described kafkaapi.EntityConfigs, brokers []int32, edits ...risk.Edit) bool {
+	if described.Err != nil {
+		return true
 	}
 
-	topic, down := f.BrokersOf(ctx, described, brokers)
-	return len(down) > 0 || topic.HasTieredLimit("")
+	base := layersOf(described)
+	topic := risk.Inheritance{Own: base[risk.TopicLevel], Brokers: map[int32]risk.Layers{risk.AnyBroker: base}}
+	if len(edits) > 0 || topic.MayInheritTieredLimit() {
+		var down []int32
+		if topic, down = f.BrokersOf(ctx, described, brokers); len(down) > 0 {
+			topic.Brokers[risk.AnyBroker] = base // the broker that has described the topic stands in for them
+		}
+	}
+
+	topic.Others = edits
+	return topic.HasTieredLimit()
 }
 
-// LimitedReplicas reports for each replica whether it can overestimate its log as the leader. That holds for
-// HasTieredLimit at its broker, and for a topic whose configs cannot be read.
+// LimitedReplicas reports for each replica whether it can overestimate its log as the leader, because IsLimited holds
+// at its broker.
 func (f *Facts) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
 	if len(replicas) == 0 || !f.kafka.OverestimatesTieredLogs() {
 		return nil
@@ -82,7 +89,7 @@ func (f *Facts) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica
 	options := kafkaapi.DescribeConfigsOptions{Keys: risk.TieredLimitKeys()}
 	for _, described := range f.kafka.DescribeConfigs(ctx, slices.Collect(maps.Keys(byTopic)), options) {
 		for _, r := range byTopic[described.Entity] {
-			limited[r] = described.Err != nil || f.HasTieredLimit(ctx, described, []int32{r.Broker})
+			limited[r] = f.IsLimited(ctx, described, []int32{r.Broker})
 		}
 	}
 	return limited

@@ -22,7 +22,7 @@ func (w *work) findInterimLists(ctx context.Context, facts *riskcheck.Facts) {
 	w.interim = map[*partition][]int32{}
 	for p := range w.partitions {
 		list := w.presentFirst(p)
-		if list != nil && (p.topic.configsErr != nil || facts.HasTieredLimit(ctx, p.topic.configs, w.copies(p))) {
+		if list != nil && facts.IsLimited(ctx, p.topic.configs, w.copies(p)) {
 			w.interim[p] = list
 		}
 	}

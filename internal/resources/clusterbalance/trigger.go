@@ -204,7 +204,7 @@ func (a *applying) fixedTopics(ctx context.Context, w *work) map[string]string {
 		case described.Err != nil || t.configsErr != nil:
 			unread = cmp.Or(unread, fixedByConfigs(cmp.Or(described.Err, t.configsErr))) // one error stands for all
 			fixed[t.Name] = unread
-		case facts.HasTieredLimit(ctx, described, well):
+		case facts.IsLimited(ctx, described, well):
 			fixed[t.Name] = fixedByTiers
 		}
 	}
