@@ -75,11 +75,10 @@ func electLeaders(ctx context.Context, run *runstate.Run, config electLeadersCon
 	if len(preferred) > 0 {
 		p.report("Electing the preferred leaders of %s", display.Count(len(preferred), "partition"))
 	}
-	elections, err := run.Executor.Elect(ctx, needed)
+	elections, err := run.Executor.Elect(ctx, needed, func(text string) { p.report("%s", text) })
 	diags.Append(rejectedLeaders(elections.Rejected, preferred)...)
 	elected := display.Count(elections.Count, "partition")
-	if err != nil {
-		detail := diagnostics.Explain(err, "")
+	if detail := diagnostics.ExplainElections(elections.Held, err); detail != "" {
 		if elections.Count > 0 {
 			detail += fmt.Sprintf(" Kafka has already elected the leaders of %s.", elected)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 )
 
 // OfflineError is the reason why the provider has no Kafka client.
@@ -49,6 +50,18 @@ func Explain(err error, remedy string, secrets ...string) string {
 		remedy = "Run it again. If the error persists, check the logs of the brokers."
 	}
 	return Reason(err, secrets) + " " + remedy
+}
+
+// ExplainElections returns sentences about the error of some elections and about those that the provider has held back.
+// It is empty if there are neither.
+func ExplainElections(held reassign.HeldError, err error) string {
+	switch {
+	case err != nil:
+		return strings.TrimSpace(Explain(err, "") + " " + held.Error())
+	case len(held) > 0:
+		return held.Error() + " Then apply again."
+	}
+	return ""
 }
 
 // ErrorAt returns an error at an attribute, or one without an attribute if the path is empty.

@@ -127,10 +127,16 @@ func (c *Client) DropsRetentionHours() (may, certainly bool) {
 	return may, may && !c.transport.Offers(apiFetch, fetchOf37)
 }
 
-// OverestimatesTieredLogs reports whether the brokers have the defect KAFKA-20732 of Kafka 3.9 and later. Call it after a
-// request has succeeded.
+// OverestimatesTieredLogs reports whether a broker has shown Kafka 3.9 or later, which has the defect KAFKA-20732. Call it
+// after a request has succeeded.
 func (c *Client) OverestimatesTieredLogs() bool {
-	return c.IsApacheKafka() && c.transport.Offers(apiFetch, fetchOf39)
+	return c.IsApacheKafka() && c.transport.HasOffered(apiFetch, fetchOf39)
+}
+
+// MayHaveTieredLogs reports whether a broker has shown Kafka 3.5 or later. Tiered storage came with 3.6, whose Fetch has
+// the same version. Call it after a request has succeeded.
+func (c *Client) MayHaveTieredLogs() bool {
+	return c.IsApacheKafka() && c.transport.HasOffered(apiFetch, fetchOf35)
 }
 
 // mayIgnoreNamedConfigs reports whether the broker of a call may have the defect KAFKA-12235 of Kafka 2.7.0: it describes

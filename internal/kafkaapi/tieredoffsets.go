@@ -2,7 +2,10 @@
 
 package kafkaapi
 
-import "context"
+import (
+	"context"
+	"errors"
+)
 
 const (
 	// latestTiered asks for the highest offset that a replica knows to be in tiered storage (KIP-1005).
@@ -14,9 +17,11 @@ const (
 type TieredOffset struct {
 	Offset int64
 	Err    error
+	// IsBefore39 says that the reason for Err is a broker before Kafka 3.9, which lacks that lookup.
+	IsBefore39 bool
 }
 
-// TieredOffsets asks replicas, which may be followers, with one request for each broker (ListOffsets 2). It needs Kafka 3.9.
+// TieredOffsets asks replicas, which may be followers, with one request for each broker (ListOffsets 2).
 func (c *Leaders) TieredOffsets(ctx context.Context, replicas map[Replica]bool) map[Replica]TieredOffset {
 	byBroker := map[int32][]lookup{}
 	for r := range replicas {
@@ -30,7 +35,7 @@ func (c *Leaders) TieredOffsets(ctx context.Context, replicas map[Replica]bool) 
 		if block.LeaderEpoch < 0 {
 			block.Offset = -1 // those records have expired, and a follower that restarts never learns of them
 		}
-		offsets[r] = TieredOffset{Offset: block.Offset, Err: err}
+		offsets[r] = TieredOffset{Offset: block.Offset, Err: err, IsBefore39: errors.Is(calls[r.Broker].err, ErrUnsupported)}
 	}
 	return offsets
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 )
 
 func TestTieredOffsets(t *testing.T) {
@@ -33,7 +34,21 @@ func TestTieredOffsets(t *testing.T) {
 	of := func(partition int32) Replica { return Replica{Topic: "orders", Partition: partition} }
 	got := c.NewLeaders(0).TieredOffsets(t.Context(), map[Replica]bool{of(known): true, of(expired): true, of(failed): true, of(omitted): true})
 	if got[of(known)] != (TieredOffset{Offset: 14}) || got[of(expired)] != (TieredOffset{Offset: -1}) ||
-		got[of(failed)].Err == nil || got[of(omitted)].Err == nil {
+		got[of(failed)].Err == nil || got[of(failed)].IsBefore39 || got[of(omitted)].Err == nil {
 		t.Errorf("The offsets are %v", got)
+	}
+}
+
+func TestTieredOffsetsOfOldBrokers(t *testing.T) {
+	for mayBeTiered, versions := range map[bool]*kversion.Versions{true: kversion.V3_8_0(), false: kversion.V3_4_0()} {
+		c, _ := fakeClient(t, kfake.NumBrokers(1), kfake.MaxVersions(versions))
+
+		replica := Replica{Topic: "orders"}
+		if got := c.NewLeaders(0).TieredOffsets(t.Context(), map[Replica]bool{replica: true})[replica]; got.Err == nil || !got.IsBefore39 {
+			t.Errorf("The offset is %+v", got)
+		}
+		if c.OverestimatesTieredLogs() || c.MayHaveTieredLogs() != mayBeTiered {
+			t.Errorf("With %s, it overestimates: %t, and may have tiers: %t", versions.VersionGuess(), c.OverestimatesTieredLogs(), c.MayHaveTieredLogs())
+		}
 	}
 }

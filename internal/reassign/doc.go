@@ -24,6 +24,7 @@
 //	cancel.go     the only way to cancel a reassignment, without losing data
 //	elect.go      the only way to elect leaders
 //	followers.go  the wait for a follower that is behind on tiered storage; handovers.go: which moves need it
+//	readiness.go  when such a follower may lead, and why it may not
 //	progress.go   how far the copies are
 //	stall.go      when a reassignment has stalled; stallreason.go says why
 //	starved.go    whether new records use up the throttle of a copy, and which rate would do

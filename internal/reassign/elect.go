@@ -26,6 +26,8 @@ type Elections struct {
 	// Rejected keep their leaders. Unknown are rejected because Kafka does not know them, for example
 	// because their topic has just been deleted.
 	Rejected, Unknown []RejectedElection
+	// Held are those whose follower was not ready within Settings.StallTimeout, or when an error ended the wait.
+	Held HeldError
 }
 
 // RejectedElection is a partition whose first replica Kafka has not made its leader.
@@ -37,8 +39,8 @@ type RejectedElection struct {
 
 func (r RejectedElection) String() string { return fmt.Sprintf("%s-%d", r.Topic, r.Partition) }
 
-// ErrWasOutOfSync is the reason why Elect has not asked Kafka for the election of a follower of a limited topic.
-var ErrWasOutOfSync = fmt.Errorf("%w, because it was not in sync when the provider checked it", kafkaapi.ErrPreferredLeaderNotAvailable)
+// ErrOutOfSync is the reason why Elect has not asked Kafka for the election of a follower of a limited topic.
+var ErrOutOfSync = fmt.Errorf("%w, because it was not in sync when the provider checked it", kafkaapi.ErrPreferredLeaderNotAvailable)
 
 // Election is a partition whose first replica is to lead it.
 type Election struct {
@@ -47,21 +49,21 @@ type Election struct {
 }
 
 func (e Election) handover() handover {
-	return newHandover(e.Topic, e.PartitionDescription, e.PreferredLeader())
+	h := newHandover(e.Topic, e.PartitionDescription, e.PreferredLeader())
+	h.needsSync = true
+	return h
 }
 
-// Elect makes the first replicas of partitions their leaders, each as soon as it is ready for that. An error comes with
-// the result of the other elections. It has a *FollowerError, or is that of a whole request.
-func (e *Executor) Elect(ctx context.Context, elections []Election) (Elections, error) {
+// Elect makes the first replicas of partitions their leaders, each as soon as it is ready for that. report may be nil, and gets
+// a sentence when a wait begins. The error is that of the context or of a whole request, and comes with the result so far.
+func (e *Executor) Elect(ctx context.Context, elections []Election, report func(string)) (Elections, error) {
 	result := Elections{Elected: kafkaapi.TopicPartitions{}}
-	var late lateFollowers
+	var waiting HeldError
 
-	isFirst := true
 	err := poll.Until(ctx, lastPoll/3, lastPoll, func() (bool, error) {
-		if !isFirst {
+		if len(waiting) > 0 {
 			e.describeAgain(ctx, elections)
 		}
-		isFirst = false
 
 		var handovers []handover
 		for _, election := range elections {
@@ -69,28 +71,31 @@ func (e *Executor) Elect(ctx context.Context, elections []Election) (Elections, 
 				handovers = append(handovers, election.handover())
 			}
 		}
-		waits := e.followers.check(ctx, handovers)
+		reasons := e.followers.check(ctx, handovers, report)
 
 		ready := kafkaapi.TopicPartitions{}
-		elections = slices.DeleteFunc(elections, func(election Election) bool {
-			switch w := waits[election.handover().follower]; {
-			case w.isLimited && w.wasOutOfSync: // Kafka would elect it as soon as it is in sync
-				result.add(election.Topic, election.Partition, ErrWasOutOfSync)
-			case w.isReady():
+		waiting = nil
+		elections = slices.DeleteFunc(elections, func(election Election) (isDecided bool) {
+			follower := kafkaapi.Replica{Topic: election.Topic, Partition: election.Partition, Broker: election.PreferredLeader()}
+			rejected := RejectedElection{Topic: election.Topic, Partition: election.Partition, Err: reasons[follower]}
+
+			switch {
+			case rejected.Err == nil:
 				ready[election.Topic] = append(ready[election.Topic], election.Partition)
-			case w.err != nil:
-				late = append(late, RejectedElection{Topic: election.Topic, Partition: election.Partition, Err: w.err})
+			case errors.Is(rejected.Err, ErrOutOfSync):
+				result.Rejected = append(result.Rejected, rejected)
+			case isLate(rejected.Err):
+				result.Held = append(result.Held, rejected)
 			default:
+				waiting = append(waiting, rejected)
 				return false
 			}
 			return true
 		})
-		return len(elections) == 0, result.request(ctx, e.kafka, ready)
+		return len(waiting) == 0, result.request(ctx, e.kafka, ready)
 	})
 
-	if err == nil && len(late) > 0 {
-		err = late
-	}
+	result.Held = append(result.Held, waiting...)
 	return result, err
 }
 
@@ -112,23 +117,21 @@ func (e *Executor) describeAgain(ctx context.Context, elections []Election) {
 	}
 }
 
-// lateFollowers is the error of the partitions whose first replica was not ready in time.
-type lateFollowers []RejectedElection
+// HeldError has the partitions whose first replica was not ready. Its text has whole sentences.
+type HeldError []RejectedElection
 
-func (late lateFollowers) Error() string {
+func (held HeldError) Error() string {
 	partitions := map[string][]string{}
-	for _, r := range late {
+	for _, r := range held {
 		partitions[r.Err.Error()] = append(partitions[r.Err.Error()], r.String())
 	}
 
 	var sentences []string
 	for _, reason := range slices.Sorted(maps.Keys(partitions)) {
-		sentences = append(sentences, fmt.Sprintf("The provider has not changed the leader of %s, because %s", display.Names(partitions[reason]), reason))
+		sentences = append(sentences, fmt.Sprintf("The provider has not changed the leader of %s, because %s.", display.Names(partitions[reason]), reason))
 	}
-	return strings.Join(sentences, ". ")
+	return strings.Join(sentences, " ")
 }
-
-func (late lateFollowers) Unwrap() error { return late[0].Err }
 
 // request has Kafka elect the leaders of partitions, and adds the outcomes.
 func (e *Elections) request(ctx context.Context, kafka Kafka, partitions kafkaapi.TopicPartitions) error {

@@ -34,7 +34,8 @@ type Kafka interface {
 // Cluster is Kafka with the facts that decide whether a follower may lead.
 type Cluster interface {
 	Kafka
-	// LimitedReplicas reports for each replica whether its topic is tiered and has a retention.bytes there, or may have.
+	OverestimatesTieredLogs() bool
+	// LimitedReplicas returns the replicas whose topic is tiered and has a retention.bytes there, or may have.
 	LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool
 	TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset
 }
@@ -118,6 +119,8 @@ type Job struct {
 	// Yields gives up a waiting partition with ErrMoved as soon as another tool moves it. Otherwise the job waits for the
 	// end of that reassignment, which may be cancelled.
 	Yields bool
+	// SkipsOffline submits a new order without the wait for a first replica that is offline.
+	SkipsOffline bool
 	// AnyDisk submits moves even if a broker lacks the disk space.
 	AnyDisk bool
 	// AnyHealth submits moves even if they lose healthy replicas or cannot complete, see HealthProblem.

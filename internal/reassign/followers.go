@@ -4,11 +4,12 @@ package reassign
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/hashicorp/terraform-plugin-log/tflog"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 )
@@ -34,72 +35,74 @@ type followers struct {
 
 // handover is a follower that is about to lead its partition.
 type handover struct {
-	follower kafkaapi.Replica
-	inSync   []kafkaapi.Replica
+	follower, leader kafkaapi.Replica
+	inSync           []kafkaapi.Replica
+	// needsSync gives the follower up while it is offline or out of sync, instead of waiting for it.
+	needsSync bool
 }
 
 func newHandover(topic string, p kafkaapi.PartitionDescription, follower int32) handover {
-	h := handover{follower: kafkaapi.Replica{Topic: topic, Partition: p.Partition, Broker: follower}}
+	on := func(id int32) kafkaapi.Replica {
+		return kafkaapi.Replica{Topic: topic, Partition: p.Partition, Broker: id}
+	}
+
+	h := handover{follower: on(follower), leader: on(p.Leader)}
 	for _, id := range p.Replicas {
 		if (kafkaapi.Health{}).Of(topic, p, id) == kafkaapi.Healthy {
-			h.inSync = append(h.inSync, kafkaapi.Replica{Topic: topic, Partition: p.Partition, Broker: id})
+			h.inSync = append(h.inSync, on(id))
 		}
 	}
 	return h
 }
 
-// followerWait is the wait for one follower. With the zero value, it may lead.
-type followerWait struct {
-	isLimited, wasOutOfSync bool
-	// wanted is the offset to reach. The first answers of replicas in sync fix it, because on a busy topic a follower
-	// is level for only a moment.
-	wanted  int64
-	isFixed bool
-
-	// behindSince is zero if the follower is ready. updated is when the wait last went on.
-	behindSince, updated time.Time
-	// failure is why the follower has not answered. A broker that hangs is left alone until askAgain.
-	failure  error
-	askAgain time.Time
-	// err is set if the follower has been behind for the whole timeout.
-	err *FollowerError
-}
-
-func (w followerWait) isReady() bool { return w.behindSince.IsZero() }
-
-// check asks the followers once, and returns the state of their waits. It asks a follower that was ready again, because
-// its broker may have restarted since.
-func (f *followers) check(ctx context.Context, handovers []handover) map[kafkaapi.Replica]followerWait {
+// check asks the followers once, and returns the reason for each one that may not lead now: ErrOutOfSync or a
+// *FollowerError. It asks a follower that was ready again, because its broker may have restarted since. It announces each
+// broker with a new wait.
+func (f *followers) check(ctx context.Context, handovers []handover, report func(string)) map[kafkaapi.Replica]error {
 	if len(handovers) == 0 {
 		return nil
 	}
 
 	start := time.Now()
 	waits := f.waitsOf(ctx, handovers)
+	offsets := f.kafka.TieredOffsets(ctx, replicasToAsk(handovers, waits, start))
 
-	asked := map[kafkaapi.Replica]bool{}
+	reasons, announced := map[kafkaapi.Replica]error{}, map[int32]bool{}
 	for _, h := range handovers {
-		if w := waits[h.follower]; w.isLimited && !start.Before(w.askAgain) {
-			asked[h.follower] = true
-			for _, r := range h.inSync {
-				if !w.isFixed {
-					asked[r] = true
-				}
+		w := waits[h.follower]
+		if w.isLimited && (w.isReady() || ctx.Err() == nil) { // an interrupt does not replace the reason of a wait
+			w.update(h, offsets, start, f.timeout)
+		}
+
+		switch {
+		case !w.isNeeded():
+		case h.needsSync && !slices.Contains(h.inSync, h.follower):
+			reasons[h.follower] = ErrOutOfSync
+		case !w.isReady():
+			reason := w.reason(h.follower.Broker, f.timeout)
+			if !w.isAnnounced && !announced[reason.broker] {
+				announce(ctx, reason, report)
+				announced[reason.broker] = true
 			}
+			reasons[h.follower], w.isAnnounced = reason, true
 		}
-	}
-	offsets := f.kafka.TieredOffsets(ctx, asked)
-
-	for _, h := range handovers {
-		if w := waits[h.follower]; w.isLimited {
-			waits[h.follower] = w.after(h, offsets, start, f.timeout)
-		}
+		waits[h.follower] = w
 	}
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	maps.Copy(f.waits, waits)
-	return waits
+	return reasons
+}
+
+// announce logs why a wait begins, and passes that to report unless it is nil.
+func announce(ctx context.Context, reason *FollowerError, report func(string)) {
+	text := "Waiting to change leaders, because " + reason.cause()
+
+	tflog.Info(ctx, text)
+	if report != nil {
+		report(text)
+	}
 }
 
 // waitsOf returns the waits that go on, and begins the others.
@@ -109,82 +112,45 @@ func (f *followers) waitsOf(ctx context.Context, handovers []handover) map[kafka
 
 	f.mu.Lock()
 	for _, h := range handovers {
-		w, isKnown := f.waits[h.follower]
-		if age := time.Since(w.updated); !isKnown || age > waitMemory || !w.isLimited && age > unlimitedMemory {
-			w = followerWait{wasOutOfSync: !slices.Contains(h.inSync, h.follower), wanted: -1, updated: time.Now()}
+		w := f.waits[h.follower]
+		if age := time.Since(w.updated); age > waitMemory || !w.isLimited && age > unlimitedMemory {
 			begun = append(begun, h.follower)
+		} else {
+			waits[h.follower] = w
 		}
-		waits[h.follower] = w
 	}
 	f.mu.Unlock()
 
-	for follower, isLimited := range f.kafka.LimitedReplicas(ctx, begun) {
-		w := waits[follower]
-		w.isLimited = isLimited
-		waits[follower] = w
+	readAt := time.Now()
+	limited := f.kafka.LimitedReplicas(ctx, begun)
+	if !f.kafka.OverestimatesTieredLogs() {
+		f.kafka.TieredOffsets(ctx, limited) // this connects to their brokers, which may be the first to show Kafka 3.9
+	}
+	if ctx.Err() != nil {
+		return waits // all topics look unreadable, and no write can follow
+	}
+
+	for _, follower := range begun {
+		waits[follower] = followerWait{isLimited: limited[follower] && f.kafka.OverestimatesTieredLogs(), wanted: -1, updated: readAt}
 	}
 	return waits
 }
 
-// after returns the wait after a reading that began at start. Other replicas that do not answer are left out, so that a
-// leader that hangs can still be demoted.
-func (w followerWait) after(h handover, offsets map[kafkaapi.Replica]kafkaapi.TieredOffset, start time.Time, timeout time.Duration) followerWait {
-	now := time.Now()
-	if !w.isFixed {
-		for _, r := range h.inSync {
-			if answer, wasAsked := offsets[r]; wasAsked && answer.Err == nil {
-				w.wanted, w.isFixed = max(w.wanted, answer.Offset), true
+// replicasToAsk returns the followers of limited topics, and the replicas in sync of those that lack the offset to reach.
+func replicasToAsk(handovers []handover, waits map[kafkaapi.Replica]followerWait, now time.Time) map[kafkaapi.Replica]bool {
+	asked := map[kafkaapi.Replica]bool{}
+	for _, h := range handovers {
+		w := waits[h.follower]
+		if !w.isLimited || w.hasNoUploads || now.Before(w.askAgain) {
+			continue
+		}
+
+		asked[h.follower] = true
+		if !w.isFixed {
+			for _, r := range h.inSync {
+				asked[r] = true
 			}
 		}
 	}
-
-	own, wasAsked := offsets[h.follower]
-	if wasAsked {
-		w.failure = own.Err
-	}
-	if _, isSilent := kafkaapi.SilentBroker(own.Err); isSilent {
-		w.askAgain = now.Add(min(downTimeout, timeout/3)) // each request to it delays the other partitions
-	}
-
-	if !w.isReady() {
-		w.updated = now
-	}
-	switch {
-	case wasAsked && own.Err == nil && own.Offset >= w.wanted:
-		w.behindSince, w.err = time.Time{}, nil
-		return w
-	case w.isReady():
-		w.behindSince, w.updated = start, now
-	}
-
-	if now.Sub(w.behindSince) >= timeout {
-		w.err = &FollowerError{broker: h.follower.Broker, timeout: timeout, failure: w.failure}
-	}
-	return w
-}
-
-// FollowerError is the reason why a follower has not got a partition.
-type FollowerError struct {
-	broker  int32
-	timeout time.Duration
-	failure error
-}
-
-func (e *FollowerError) Error() string {
-	const harm = "If the topic is tiered and has a retention.bytes, that broker could delete its oldest records as the leader"
-
-	if e.failure != nil {
-		return fmt.Sprintf("broker %d is not known to have caught up with tiered storage within stall_timeout (%s): %v. %s",
-			e.broker, e.timeout, e.failure, harm)
-	}
-	return fmt.Sprintf("broker %d has not caught up with tiered storage within stall_timeout (%s). %s", e.broker, e.timeout, harm)
-}
-
-// Remedy returns the sentences that say what to do.
-func (e *FollowerError) Remedy() string {
-	if e.failure != nil {
-		return fmt.Sprintf("Check that broker %d is running and answers, and apply again.", e.broker)
-	}
-	return fmt.Sprintf(`Look for errors of tiered storage in the server.log of broker %d, and apply again. `+
-		`If that does not help, see the guide "Tiered storage".`, e.broker)
+	return asked
 }

@@ -23,17 +23,12 @@ func expectAt(t *testing.T, writes map[string]time.Duration, topic string, want 
 	}
 }
 
-// expectLate fails the test unless an error names broker 2, some texts and a remedy, and has come after one stall timeout.
+// expectLate fails the test unless an error names broker 2 and some texts, and has come after one stall timeout.
 func expectLate(t *testing.T, c *tiered, err error, texts ...string) {
 	t.Helper()
-	late, isLate := errors.AsType[*FollowerError](err)
-	if !isLate {
-		t.Fatalf("The error is %v", err)
-	}
-
-	for _, text := range append(texts, "broker 2", "stall_timeout (5m0s)", "apply again") {
-		if said := err.Error() + late.Remedy(); !strings.Contains(said, text) {
-			t.Errorf("It does not say %q: %s", text, said)
+	for _, text := range append(texts, "broker 2", "stall_timeout (5m0s)") {
+		if err == nil || !strings.Contains(err.Error(), text) {
+			t.Errorf("It does not say %q: %v", text, err)
 		}
 	}
 	if took := time.Since(c.start); took < patience || took > patience+2*requestTimeout {
@@ -93,7 +88,7 @@ func TestTopicWithoutALimitIsAskedForNoOffset(t *testing.T) {
 
 		e := c.executor()
 		_, moveErr := e.Run(t.Context(), c.job("plain", 2, 1))
-		_, electErr := e.Elect(t.Context(), c.elections())
+		electErr := c.elect(t.Context(), e, c.elections())
 		expectAt(t, c.elected, "plain", 0)
 		if err := errors.Join(moveErr, electErr); err != nil || c.configReads != 1 || len(c.lookups) > 0 {
 			t.Errorf("It has read %d configs, and the offsets %v: %v", c.configReads, c.lookups, err)
@@ -111,7 +106,7 @@ func TestElectionSeesALimitThatCameAfterItsReorder(t *testing.T) {
 		time.Sleep(renewal)
 		c.limitsPlain = true
 
-		if _, err := e.Elect(t.Context(), c.elections()); errors.Join(moveErr, err) != nil {
+		if err := c.elect(t.Context(), e, c.elections()); errors.Join(moveErr, err) != nil {
 			t.Fatal(moveErr, err)
 		}
 		expectAt(t, c.elected, "plain", 2*renewal)
@@ -133,8 +128,8 @@ func TestMoveGivesUpOnAFollowerThatStaysBehind(t *testing.T) {
 		expectAt(t, c.moved, "plain", 0)
 
 		t.Log("An election of the same follower does not wait again.")
-		_, err = e.Elect(t.Context(), c.elections())
-		expectLate(t, c, err)
+		err = c.elect(t.Context(), e, c.elections())
+		expectLate(t, c, err, "server.log")
 		expectAt(t, c.elected, "orders", never)
 	})
 }
@@ -162,7 +157,7 @@ func TestHungLeaderIsLeftOut(t *testing.T) {
 
 		e := c.executor()
 		_, moveErr := e.Run(t.Context(), c.job("orders", 2, 3, 1))
-		_, electErr := e.Elect(t.Context(), c.elections()[:1])
+		electErr := c.elect(t.Context(), e, c.elections()[:1])
 		expectAt(t, c.moved, "orders", renewal) // broker 3 has shown the offset
 		expectAt(t, c.elected, "orders", renewal)
 		if err := errors.Join(moveErr, electErr); err != nil || c.lookups[1] != 1 {
@@ -179,11 +174,12 @@ func TestOffsetToReachNeedsAnAnswer(t *testing.T) {
 
 		waits := &c.executor().followers
 		handovers := []handover{c.elections()[0].handover()}
-		waits.check(t.Context(), handovers)
+		waits.check(t.Context(), handovers, nil)
 
 		c.hung = nil
 		time.Sleep(downTimeout)
-		if w := waits.check(t.Context(), handovers)[replicaOn(2)]; w.isReady() || w.wanted != 100 {
+		reason := waits.check(t.Context(), handovers, nil)[replicaOn(2)]
+		if w := waits.waits[replicaOn(2)]; reason == nil || w.wanted != 100 {
 			t.Errorf("The wait is %+v", w)
 		}
 	})
@@ -198,7 +194,7 @@ func TestReorderOfABusyTopicWaitsOnce(t *testing.T) {
 
 		e := c.executor()
 		_, moveErr := e.Run(t.Context(), c.job("orders", 2, 1))
-		_, electErr := e.Elect(t.Context(), c.elections()[:1])
+		electErr := c.elect(t.Context(), e, c.elections()[:1])
 		if err := errors.Join(moveErr, electErr); err != nil {
 			t.Fatal(err)
 		}
@@ -227,7 +223,7 @@ func TestElectionAsksTheFollowerOfAReorderAgain(t *testing.T) {
 				clear(c.offsets)
 				c.behindUntil(2, tt.pause+renewal)
 
-				if _, err := e.Elect(t.Context(), c.elections()[:1]); errors.Join(moveErr, err) != nil {
+				if err := c.elect(t.Context(), e, c.elections()[:1]); errors.Join(moveErr, err) != nil {
 					t.Fatal(moveErr, err)
 				}
 				expectAt(t, c.elected, "orders", tt.pause+renewal)
@@ -258,16 +254,16 @@ func TestElectionWaitsForTheFollower(t *testing.T) {
 					c.later(renewal, func() { tt.change(c) })
 				}
 
-				result, err := c.executor().Elect(t.Context(), c.elections())
+				result, err := c.executor().Elect(t.Context(), c.elections(), nil)
 				expectAt(t, c.elected, "plain", 0)
 				expectAt(t, c.elected, "orders", tt.elected)
 				if tt.elected == never {
-					expectLate(t, c, err, "has not changed the leader of orders-0, because")
-				} else if err != nil {
-					t.Error(err)
+					expectLate(t, c, result.Held, "has not changed the leader of orders-0, because", "server.log")
+				} else if len(result.Held) > 0 {
+					t.Error(result.Held)
 				}
-				if result.Count != len(c.elected) {
-					t.Errorf("The result is %+v", result)
+				if err != nil || result.Count != len(c.elected) {
+					t.Errorf("The result is %+v, %v", result, err)
 				}
 			})
 		})
@@ -280,7 +276,7 @@ func TestElectionDoesNotWaitForADeletedTopic(t *testing.T) {
 		c.behindUntil(2, never)
 		c.later(renewal, func() { delete(c.partitions, "orders") })
 
-		result, err := c.executor().Elect(t.Context(), c.elections())
+		result, err := c.executor().Elect(t.Context(), c.elections(), nil)
 		if took := time.Since(c.start); err != nil || len(result.Unknown) != 1 || took > 2*renewal {
 			t.Errorf("%+v after %s: %v", result, took, err)
 		}
@@ -298,7 +294,7 @@ func TestFollowerOutOfSyncIsNotElected(t *testing.T) {
 				change(c.partitions["orders"])
 				change(c.partitions["plain"])
 
-				result, err := c.executor().Elect(t.Context(), c.elections())
+				result, err := c.executor().Elect(t.Context(), c.elections(), nil)
 				if err != nil || len(result.Rejected) != 1 || !errors.Is(result.Rejected[0].Err, kafkaapi.ErrPreferredLeaderNotAvailable) {
 					t.Errorf("%+v, %v", result, err)
 				}
@@ -318,9 +314,14 @@ func TestInterruptEndsTheWaitForAFollower(t *testing.T) {
 
 		e := c.executor()
 		outcome, moveErr := e.Run(ctx, c.job("orders", 2))
-		_, electErr := e.Elect(ctx, c.elections()[:1])
-		if !errors.Is(moveErr, context.Canceled) || !errors.Is(electErr, context.Canceled) || len(outcome.Waiting) != 1 {
-			t.Errorf("%+v, %v, %v", outcome, moveErr, electErr)
+		electErr := c.elect(ctx, e, c.elections()[:1])
+		if !errors.Is(moveErr, context.Canceled) || !errors.Is(electErr, context.Canceled) || len(outcome.Rejected) != 1 {
+			t.Fatalf("%+v, %v, %v", outcome, moveErr, electErr)
+		}
+		for _, said := range []string{outcome.Rejected.Error(), electErr.Error()} {
+			if !strings.Contains(said, "broker 2 has not caught up with tiered storage.") {
+				t.Errorf("It does not give the reason of the wait: %s", said)
+			}
 		}
 		if took := time.Since(c.start); took > renewal+lastPoll || len(c.moved)+len(c.elected) > 0 {
 			t.Errorf("After %s, it has moved %v and elected %v", took, c.moved, c.elected)

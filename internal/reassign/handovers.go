@@ -5,6 +5,7 @@ package reassign
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
@@ -19,15 +20,20 @@ func (l *loop) withReadyFollowers(round context.Context, tasks []*task) []*task 
 			handovers = append(handovers, newHandover(t.Topic, t.seen, id))
 		}
 	}
-	waits := l.followers.check(round, handovers)
+	reasons := l.followers.check(round, handovers, nil)
 
 	return slices.DeleteFunc(tasks, func(t *task) (isHeld bool) {
 		for _, id := range l.newLeaders(t) {
-			w := waits[t.on(id)]
-			if w.err != nil {
-				l.refuse(t, w.err)
+			reason := reasons[t.on(id)]
+			if reason == nil {
+				continue
 			}
-			isHeld = isHeld || !w.isReady()
+
+			isHeld = true
+			t.heldFor(reason, time.Now()) // for the error after an interrupt
+			if isLate(reason) {
+				l.refuse(t, reason)
+			}
 		}
 		return isHeld
 	})
@@ -40,7 +46,9 @@ func (l *loop) newLeaders(t *task) (followers []int32) {
 	}
 
 	// Kafka elects a new first replica by itself.
-	if first := t.To[0]; first != t.From[0] && t.isFollower(first) {
+	first := t.To[0]
+	isSkipped := t.job.SkipsOffline && placement.SameSet(t.From, t.To) && t.conditionOf(first) == kafkaapi.Offline
+	if first != t.From[0] && t.isFollower(first) && !isSkipped {
 		followers = append(followers, first)
 	}
 
@@ -51,21 +59,19 @@ func (l *loop) newLeaders(t *task) (followers []int32) {
 }
 
 // successors returns the followers among which Kafka chooses when a task removes the leader. It takes the first replica
-// that is in sync when the copy ends.
+// that is in sync when the copy ends. An offline follower counts only if a new replica could lead in its place.
 func (t *task) successors() (followers []int32) {
 	for _, id := range t.To {
 		if !t.isFollower(id) {
-			break
+			return followers
 		}
 
-		switch t.conditionOf(id) {
-		case kafkaapi.Healthy:
-			return append(followers, id)
-		case kafkaapi.OutOfSync:
-			followers = append(followers, id)
+		followers = append(followers, id)
+		if t.conditionOf(id) == kafkaapi.Healthy {
+			break
 		}
 	}
-	return followers
+	return slices.DeleteFunc(followers, func(id int32) bool { return t.conditionOf(id) == kafkaapi.Offline })
 }
 
 func (t *task) isFollower(id int32) bool { return id != t.seen.Leader && slices.Contains(t.From, id) }

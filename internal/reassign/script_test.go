@@ -69,6 +69,8 @@ func (s *scripted) RegisteredBrokers(context.Context) (all []kafkaapi.Broker, co
 	return all, false, nil
 }
 
+func (*scripted) OverestimatesTieredLogs() bool { return false }
+
 func (*scripted) LimitedReplicas(context.Context, []kafkaapi.Replica) map[kafkaapi.Replica]bool {
 	return nil
 }

@@ -4,11 +4,13 @@ package reassign
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 const (
@@ -29,6 +31,9 @@ type tiered struct {
 	offsets map[int32]func(time.Duration) int64
 	// hung brokers let each lookup time out.
 	hung []int32
+	// old brokers have Kafka 3.8. With hides39, only a lookup at another broker shows Kafka 3.9.
+	old     []int32
+	hides39 bool
 	// limitsPlain: the topic "plain" has got a limit.
 	limitsPlain bool
 
@@ -67,6 +72,13 @@ func (c *tiered) behindUntil(broker int32, ready time.Duration) {
 	}
 }
 
+// kill makes a broker fail its lookups, and lets Kafka notice that.
+func (c *tiered) kill(broker int32) {
+	for _, p := range c.partitions {
+		p.OfflineReplicas, p.InSyncReplicas = []int32{broker}, placement.Added([]int32{broker}, p.InSyncReplicas)
+	}
+}
+
 // later changes the cluster after some time.
 func (c *tiered) later(after time.Duration, change func()) {
 	time.AfterFunc(after, func() {
@@ -82,6 +94,15 @@ func (c *tiered) job(topic string, to ...int32) Job {
 	return Job{Topic: topic, AnyHealth: true, Moves: []Move{{From: c.partitions[topic].Replicas, To: to}}}
 }
 
+// elect returns the errors of some elections, with those that are held back.
+func (c *tiered) elect(ctx context.Context, e *Executor, elections []Election) error {
+	result, err := e.Elect(ctx, elections, nil)
+	if len(result.Held) > 0 {
+		return errors.Join(err, result.Held)
+	}
+	return err
+}
+
 // elections returns those of all topics.
 func (c *tiered) elections() (all []Election) {
 	for _, topic := range slices.Sorted(maps.Keys(c.partitions)) {
@@ -90,16 +111,21 @@ func (c *tiered) elections() (all []Election) {
 	return all
 }
 
+func (c *tiered) OverestimatesTieredLogs() bool { return !c.hides39 }
+
 func (c *tiered) LimitedReplicas(_ context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
 	limited := map[kafkaapi.Replica]bool{}
 	for _, r := range replicas {
 		c.configReads++
-		limited[r] = r.Topic == "orders" || c.limitsPlain
+		if r.Topic == "orders" || c.limitsPlain {
+			limited[r] = true
+		}
 	}
 	return limited
 }
 
-func (c *tiered) TieredOffsets(_ context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
+func (c *tiered) TieredOffsets(ctx context.Context, replicas map[kafkaapi.Replica]bool) map[kafkaapi.Replica]kafkaapi.TieredOffset {
+	c.mu.Lock()
 	offsets, hangs := map[kafkaapi.Replica]kafkaapi.TieredOffset{}, false
 	for r := range replicas {
 		c.lookups[r.Broker]++
@@ -107,14 +133,28 @@ func (c *tiered) TieredOffsets(_ context.Context, replicas map[kafkaapi.Replica]
 		if at := c.offsets[r.Broker]; at != nil {
 			answer.Offset = at(time.Since(c.start))
 		}
-		if slices.Contains(c.hung, r.Broker) {
+
+		switch {
+		case slices.Contains(c.hung, r.Broker):
 			answer.Err, hangs = &kafkaapi.BrokerError{Broker: r.Broker, Request: "ListOffsets", Timeout: requestTimeout}, true
+		case slices.Contains(c.partitions[r.Topic].OfflineReplicas, r.Broker):
+			answer.Err = kafkaapi.ErrBrokerUnavailable
+		case slices.Contains(c.old, r.Broker):
+			answer.Err, answer.IsBefore39 = kafkaapi.ErrUnsupported, true
+		default:
+			c.hides39 = false
 		}
 		offsets[r] = answer
 	}
+	c.mu.Unlock()
 
 	if hangs {
 		time.Sleep(requestTimeout)
+	}
+	for r := range offsets {
+		if ctx.Err() != nil {
+			offsets[r] = kafkaapi.TieredOffset{Err: ctx.Err()}
+		}
 	}
 	return offsets
 }
@@ -132,7 +172,11 @@ func (c *tiered) Reassign(_ context.Context, replicas map[string]map[int32][]int
 	return nil
 }
 
-func (c *tiered) ElectPreferredLeaders(_ context.Context, of kafkaapi.TopicPartitions) (errs map[string]map[int32]error, _ error) {
+func (c *tiered) ElectPreferredLeaders(ctx context.Context, of kafkaapi.TopicPartitions) (errs map[string]map[int32]error, _ error) {
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 

@@ -151,17 +151,18 @@ func TestLimitedReplicas(t *testing.T) {
 		limited []int32
 		unsent  request
 	}{
-		"its own limit":                {orders(tieredLimited), []int32{2, 3}, readBrokerConfigs},
-		"the cluster default":          {unlimited.and(defaultHas(brokerLimit)), []int32{2, 3}, ""},
-		"the limit of one broker":      {unlimited.and(brokerHas(3, brokerLimit)), []int32{3}, ""},
-		"few rights":                   {unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), []int32{3}, ""},
-		"a broker that is down":        {unlimited.and(down(3)), nil, ""},
-		"it is down, beside a default": {unlimited.and(down(3), filesHave(brokerLimit)), []int32{2, 3}, ""},
-		"unreadable configs":           {orders("").and(denied(readTopicConfigs)), []int32{2, 3}, readBrokerConfigs},
-		"no limit":                     {unlimited, nil, ""},
-		"no limit of its own":          {orders(tieredOn+" retention.bytes=-1").and(defaultHas(brokerLimit), down(3)), nil, readBrokerConfigs},
-		"a limit without tiers":        {orders("retention.bytes=1000000"), nil, readBrokerConfigs},
-		"a version without that fault": {given{ordersOn23(tieredLimited)}, nil, readTopicConfigs},
+		"its own limit":                 {orders(tieredLimited), []int32{2, 3}, readBrokerConfigs},
+		"the cluster default":           {unlimited.and(defaultHas(brokerLimit)), []int32{2, 3}, ""},
+		"the limit of one broker":       {unlimited.and(brokerHas(3, brokerLimit)), []int32{3}, ""},
+		"few rights":                    {unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), []int32{3}, ""},
+		"a broker that is down":         {unlimited.and(down(3)), nil, ""},
+		"it is down, beside a default":  {unlimited.and(down(3), filesHave(brokerLimit)), []int32{2, 3}, ""},
+		"unreadable configs":            {orders("").and(denied(readTopicConfigs)), []int32{2, 3}, readBrokerConfigs},
+		"no limit":                      {unlimited, nil, ""},
+		"no limit of its own":           {orders(tieredOn+" retention.bytes=-1").and(defaultHas(brokerLimit), down(3)), nil, readBrokerConfigs},
+		"a limit without tiers":         {orders("retention.bytes=1000000"), nil, readBrokerConfigs},
+		"before Kafka 3.5":              {given{ordersOn23(tieredLimited)}, nil, readTopicConfigs},
+		"before a broker has shown 3.9": {given{func(c *fakeCluster) { c.mayBeTiered = true }, ordersOn23(tieredLimited)}, []int32{2, 3}, ""},
 	} {
 		cluster := tt.given.cluster()
 		replicas := []kafkaapi.Replica{{Topic: "orders", Broker: 2}, {Topic: "orders", Broker: 3}}

@@ -20,6 +20,7 @@ type cluster interface {
 	ForgetsTopicConfigs() (may, certainly bool)
 	DropsRetentionHours() (may, certainly bool)
 	OverestimatesTieredLogs() bool
+	MayHaveTieredLogs() bool
 
 	DescribeConfigs(ctx context.Context, entities []kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) []kafkaapi.EntityConfigs
 	PrefetchedConfigs(ctx context.Context, entity kafkaapi.Entity, options kafkaapi.DescribeConfigsOptions) kafkaapi.EntityConfigs

@@ -43,8 +43,8 @@ type fakeCluster struct {
 	isUncapped    bool
 	// forgets has the results of ForgetsTopicConfigs, and dropsHours those of DropsRetentionHours.
 	forgets, dropsHours struct{ may, certainly bool }
-	// overestimatesTiered is the result of OverestimatesTieredLogs.
-	overestimatesTiered bool
+	// overestimatesTiered is the result of OverestimatesTieredLogs. mayBeTiered: a broker has at least Kafka 3.5.
+	overestimatesTiered, mayBeTiered bool
 	// hidesUnknown says that Terraform may describe no other topics and transactional IDs than the existing ones.
 	hidesUnknown bool
 	// omitsOverridden says that the description of a topic lacks the values that its own configs override.
@@ -137,6 +137,8 @@ func (c *fakeCluster) DropsRetentionHours() (may, certainly bool) {
 }
 
 func (c *fakeCluster) OverestimatesTieredLogs() bool { return c.overestimatesTiered }
+
+func (c *fakeCluster) MayHaveTieredLogs() bool { return c.overestimatesTiered || c.mayBeTiered }
 
 func (c *fakeCluster) Identity(context.Context) kafkaapi.Identity {
 	return kafkaapi.Identity{Names: []string{"terraform"}, ClientID: "provider", Protocol: "SASL_SSL", Address: "192.0.2.1"}

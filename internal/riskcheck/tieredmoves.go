@@ -73,10 +73,10 @@ func (f *Facts) IsLimited(ctx context.Context, described kafkaapi.EntityConfigs,
 	return topic.HasTieredLimit()
 }
 
-// LimitedReplicas reports for each replica whether it can overestimate its log as the leader, because IsLimited holds
-// at its broker.
+// LimitedReplicas returns the replicas for whose brokers IsLimited holds. It also reads the topics before a broker has
+// shown Kafka 3.9, because those brokers may be the first ones of a rolling upgrade.
 func (f *Facts) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
-	if len(replicas) == 0 || !f.kafka.OverestimatesTieredLogs() {
+	if len(replicas) == 0 || !f.kafka.MayHaveTieredLogs() {
 		return nil
 	}
 
@@ -89,7 +89,9 @@ func (f *Facts) LimitedReplicas(ctx context.Context, replicas []kafkaapi.Replica
 	options := kafkaapi.DescribeConfigsOptions{Keys: risk.TieredLimitKeys()}
 	for _, described := range f.kafka.DescribeConfigs(ctx, slices.Collect(maps.Keys(byTopic)), options) {
 		for _, r := range byTopic[described.Entity] {
-			limited[r] = f.IsLimited(ctx, described, []int32{r.Broker})
+			if f.IsLimited(ctx, described, []int32{r.Broker}) {
+				limited[r] = true
+			}
 		}
 	}
 	return limited

@@ -76,6 +76,8 @@ type Client struct {
 	mu sync.Mutex
 	// pools has the connections by address.
 	pools map[string]*pool
+	// newest has the newest version of each request that any connection has returned.
+	newest map[int16]int16
 
 	// preferred is the broker that last responded to a request that any broker could process, -1 if there is
 	// none yet. It is their first choice, because there is an open connection to it.
@@ -110,7 +112,7 @@ func New(opts Options) *Client {
 	if opts.SettingName == nil {
 		opts.SettingName = func(attribute string) string { return attribute }
 	}
-	c := &Client{opts: opts, pools: map[string]*pool{}}
+	c := &Client{opts: opts, pools: map[string]*pool{}, newest: map[int16]int16{}}
 	c.preferred.Store(-1)
 	c.features.Store(&map[string]int16{})
 	c.alive, c.kill = context.WithCancelCause(context.Background())
@@ -174,6 +176,26 @@ func (c *Client) Offers(key, version int16) bool {
 	}
 	supported, ok := (*versions)[key]
 	return ok && supported.MaxVersion >= version
+}
+
+// HasOffered is Offers for any broker so far. In a rolling upgrade, it does not change with the next connection.
+func (c *Client) HasOffered(key, version int16) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	newest, ok := c.newest[key]
+	return ok && newest >= version
+}
+
+// noteVersions records the versions of a new connection.
+func (c *Client) noteVersions(versions map[int16]sarama.ApiVersionsResponseKey) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	c.versions.Store(&versions)
+	for key, supported := range versions {
+		c.newest[key] = max(c.newest[key], supported.MaxVersion)
+	}
 }
 
 // IsKRaft reports whether the cluster works without ZooKeeper: it then has the feature metadata.version (KIP-778).

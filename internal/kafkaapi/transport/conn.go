@@ -64,7 +64,7 @@ func (c *Client) open(ctx context.Context, address string) (*conn, error) {
 	cn := c.newConn(address, stream)
 	if err = cn.start(ctx, c.opts.SASL); err == nil {
 		c.features.Store(&cn.features)
-		c.versions.Store(&cn.versions)
+		c.noteVersions(cn.versions)
 		if cn.login != nil {
 			c.token.Store(new(cn.login.token))
 		}

@@ -414,25 +414,26 @@ func (a *applying) elect(ctx context.Context, partitions []int32) ([]int32, erro
 	if len(partitions) == 0 {
 		return nil, nil
 	}
-	elections, err := a.run.Executor.Elect(ctx, a.now.elections(partitions))
+	elections, err := a.run.Executor.Elect(ctx, a.now.elections(partitions), nil)
 	if _, answered := errors.AsType[*kafkaapi.Error](err); !answered && errors.Is(err, kafkaapi.ErrUnsupported) {
 		a.diags.AddWarning(fmt.Sprintf("Leaders of topic %q were not elected", a.Topic),
 			"The replicas are as declared, but this cluster does not support ElectLeaders, which Kafka has since version 2.2. Set elect_preferred_leaders = false.")
 		return nil, nil
 	}
-	elected := elections.Elected[a.Topic]
-	if err != nil {
-		return placement.Added(elected, partitions), err
-	}
 
 	var pending []int32
 	for _, rejected := range slices.Concat(elections.Rejected, elections.Unknown) {
 		next := "Kafka elects the preferred leader when it can."
-		if errors.Is(rejected.Err, reassign.ErrWasOutOfSync) {
+		if errors.Is(rejected.Err, reassign.ErrOutOfSync) {
 			pending, next = append(pending, rejected.Partition), "Apply again when that replica is in sync."
 		}
 		a.diags.AddWarning(fmt.Sprintf("No preferred leader for partition %d of topic %q", rejected.Partition, a.Topic),
 			diagnostics.Explain(rejected.Err, "The replicas are as declared. "+next))
+	}
+
+	elected := elections.Elected[a.Topic]
+	if err = withHeld(err, elections.Held); err != nil {
+		return placement.Added(elected, partitions), err
 	}
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()

@@ -57,6 +57,8 @@ func (s *scripted) AllReassignments(context.Context) (map[string]map[int32]kafka
 	return nil, nil
 }
 
+func (*scripted) OverestimatesTieredLogs() bool { return false }
+
 func (*scripted) LimitedReplicas(context.Context, []kafkaapi.Replica) map[kafkaapi.Replica]bool {
 	return nil
 }
@@ -207,7 +209,7 @@ func TestStoppedApplyExplainsEachPartition(t *testing.T) {
 				"The reassignment of partition 2 could not be cancelled: none is alive. The reassignments of partitions [0] were cancelled; they have their previous replicas again."},
 		"nothing started": {context.Canceled, reassign.Outcome{}, nil, "The apply was interrupted. Nothing was started."},
 		"stalled and rejected": {&reassign.StalledError{Reasons: map[int32]string{4: "broker 5 is down"}}, reassign.Outcome{Done: []int32{4}}, map[int32]error{7: errors.New("no")},
-			"The reassignment has stalled. Partitions [4]: broker 5 is down. Partitions [4] are done. Cannot start the reassignment of partitions [7]: no."},
+			"The reassignment has stalled. Partitions [4]: broker 5 is down. Partitions [4] are done. Cannot start the reassignment of partitions [7]: no. Apply again when this is corrected."},
 		"other errors": {errors.New("partition 1 was moved by another tool"), reassign.Outcome{Done: []int32{1}}, nil, "Partition 1 was moved by another tool. Run it again. If the error persists, check the logs of the brokers. Partitions [1] are done."},
 	} {
 		var err error = &stoppedError{cause: c.cause, state: describe(c.outcome)}

@@ -4,6 +4,7 @@ package assignment
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,8 @@ func (behind) DescribeConfigs(_ context.Context, entities []kafkaapi.Entity, _ k
 	return make([]kafkaapi.EntityConfigs, len(entities))
 }
 
+func (behind) OverestimatesTieredLogs() bool { return true }
+
 func (behind) LimitedReplicas(_ context.Context, replicas []kafkaapi.Replica) map[kafkaapi.Replica]bool {
 	limited := map[kafkaapi.Replica]bool{}
 	for _, r := range replicas {
@@ -50,7 +53,7 @@ func (behind) TieredOffsets(context.Context, map[kafkaapi.Replica]bool) map[kafk
 
 func TestStateAfterAFollowerThatIsNotReady(t *testing.T) {
 	const late = "broker 2 has not caught up with tiered storage within stall_timeout (10m0s)"
-	const remedy = "in the server.log of broker 2, and apply again"
+	const remedy = `in the server.log of broker 2, and see the guide "Tiered storage". Apply again`
 
 	for name, tt := range map[string]struct {
 		kafka   behind
@@ -87,5 +90,19 @@ func TestStateAfterAFollowerThatIsNotReady(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestHeldElectionHidesNoOtherRejection(t *testing.T) {
+	held := reassign.HeldError{{Topic: "orders", Err: errors.New("broker 2 is behind")}}
+	rejected := reassign.RejectedError{1: &kafkaapi.Error{Permission: "ALTER on Cluster"}}
+
+	for _, ended := range []error{nil, context.Canceled, context.DeadlineExceeded} {
+		said := explain(errors.Join(withHeld(ended, held), rejected))
+		for _, text := range []string{"broker 2 is behind", "reassignment of partitions [1]", "Grant ALTER on Cluster", reassign.StopText(ended)} {
+			if !strings.Contains(said, text) {
+				t.Errorf("After %v, it does not say %q: %s", ended, text, said)
+			}
+		}
 	}
 }

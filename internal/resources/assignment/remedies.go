@@ -3,6 +3,7 @@
 package assignment
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -43,6 +44,7 @@ func TooManyPartitionsRemedy(err error) string {
 // remedy returns advice about an error that only this package understands.
 func remedy(err error) string {
 	var rejected reassign.RejectedError
+	var held reassign.HeldError
 	var tooFew *placement.TooFewBrokersError
 	switch {
 	case errors.Is(err, kafkaapi.ErrUnsupported):
@@ -61,7 +63,7 @@ func remedy(err error) string {
 		return "Another apply or tool may have changed the topic at the same time. Plan again."
 	case errors.Is(err, kafkaapi.ErrReassignmentInProgress):
 		return "Apply again when the reassignment has ended."
-	case errors.As(err, &rejected):
+	case errors.As(err, &rejected), errors.As(err, &held):
 		return "Apply again when this is corrected."
 	}
 	return ""
@@ -115,6 +117,17 @@ func unfinished(err error, state string) error {
 	return &stoppedError{cause: err, state: display.Sentence(display.Capitalize(state))}
 }
 
+// withHeld adds the elections that the provider has held back to the error of the others, which may be nil.
+func withHeld(err error, held reassign.HeldError) error {
+	switch {
+	case len(held) == 0:
+		return err
+	case diagnostics.Interruption(err) != "":
+		return unfinished(err, held.Error()+" Then apply again.")
+	}
+	return errors.Join(err, held)
+}
+
 // explainStopped returns why an apply stopped, the state of the partitions, and which ones Kafka
 // rejected.
 func explainStopped(stopped *stoppedError, whole error) string {
@@ -129,7 +142,7 @@ func explainStopped(stopped *stoppedError, whole error) string {
 	}
 	text += " " + stopped.state
 	if rejected, ok := errors.AsType[reassign.RejectedError](whole); ok {
-		text += " " + display.Sentence(rejected.Error())
+		text += " " + display.Sentence(rejected.Error()) + " " + cmp.Or(diagnostics.Remedy(rejected), remedy(rejected))
 	}
 	return text
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
+	"github.com/kafka-layout/terraform-provider-kafka/internal/diagnostics"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
@@ -284,6 +285,7 @@ func (a *applying) runJobs(ctx context.Context, jobs []reassign.Job) outcomes {
 
 	for i, job := range jobs {
 		jobs[i].OnInterruption, jobs[i].Creates, jobs[i].OnlyKnownRates = a.onInterruption, a.creates, a.hasSeenOthers
+		jobs[i].SkipsOffline = true // the elections of all topics would wait for that broker
 		a.run.MarkRebalanced(job.Topic)
 	}
 
@@ -318,12 +320,10 @@ func (a *applying) lockTopics(ctx context.Context, jobs []reassign.Job) (unlocks
 // elect makes the first replicas of partitions their leaders, and waits until all brokers show that. The work gets the
 // new leaders.
 func (a *applying) elect(ctx context.Context, w *work) {
-	elections, err := a.run.Executor.Elect(ctx, w.elections())
-	if err != nil {
-		a.diags.AddError(failureSummary, "Some leaders were not elected. "+explain(err))
-		return
-	}
-	if elections.Count > 0 {
+	elections, err := a.run.Executor.Elect(ctx, w.elections(), nil)
+	if failure := diagnostics.ExplainElections(elections.Held, err); failure != "" {
+		a.diags.AddError(failureSummary, "Some leaders were not elected. "+display.Capitalize(failure))
+	} else if elections.Count > 0 {
 		a.kafka.AwaitPreferredLeaders(ctx, elections.Elected)
 	}
 	for p := range w.partitions {
