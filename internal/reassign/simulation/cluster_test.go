@@ -112,6 +112,8 @@ type partition struct {
 	// ended is when its last move ended, and endedIn the apply that knew of that move.
 	ended   time.Time
 	endedIn *apply
+	// isReleaseChecked: the simulation has checked that the throttle of that move is gone.
+	isReleaseChecked bool
 	// rests: nothing happens to it until an event or a request. That only saves time.
 	rests bool
 }
@@ -345,7 +347,7 @@ func (c *cluster) endMove(p *partition, gone []int32) {
 	}
 	p.replicas, p.inSync = placement.Added(gone, p.replicas), placement.Added(gone, p.inSync)
 	c.liftRates(p.move)
-	p.ended, p.endedIn = c.now, p.move.known
+	p.ended, p.endedIn, p.isReleaseChecked = c.now, p.move.known, false
 	p.adding, p.removing, p.move = nil, nil, nil
 }
 

@@ -131,11 +131,11 @@ func (c *cluster) checkEndedMoves() {
 	}
 
 	for _, p := range c.partitions {
-		if p.move != nil || p.endedIn != c.apply || c.now.Sub(p.ended) <= listedTime+c.lag {
+		if p.move != nil || p.endedIn != c.apply || p.isReleaseChecked || c.now.Sub(p.ended) <= listedTime+c.lag {
 			continue
 		}
 
-		p.endedIn = nil
+		p.isReleaseChecked = true
 		isListed := func(id int32) bool { return c.isListed(p, followerList, id) || c.isListed(p, leaderList, id) }
 		if slices.ContainsFunc(p.replicas, isListed) {
 			c.violate("an ended move is not throttled", fmt.Sprintf("%s after %s", p, c.now.Sub(p.ended)))
