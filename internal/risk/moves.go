@@ -16,6 +16,8 @@ type Move struct {
 	Replicas, InSync int64
 	// FollowsFirst says that a new replica gets the partition only in a second step, when it is ready to lead.
 	FollowsFirst bool
+	// WhyOneStep says why the balance cannot do that for a new first replica.
+	WhyOneStep string
 }
 
 // Route has the facts by which moves get the same values.

@@ -4,10 +4,12 @@ package risk
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/configset"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/display"
 )
 
 // TieredLimitKeys returns the configs that HasTieredLimit reads.
@@ -31,13 +33,13 @@ func (c Inheritance) HasTieredLimit() bool {
 	})
 }
 
-// TieredMove judges a topic with a tiered limit in which new replicas lead at once. records are those of their partitions.
-func TieredMove(topic string, records Records, ofBalance bool) []Finding {
+// TieredMove judges a topic with a tiered limit in which the new replicas of some moves lead at once. records are those of their partitions.
+func TieredMove(topic string, records Records, moves []Move) []Finding {
 	harm := "Tiered storage and retention.bytes are set, and a new replica can become the leader right after its copy. " +
 		"It can then overestimate the size of its partition, and delete the oldest records (KAFKA-20732). "
-	if ofBalance {
-		harm += "The balance cannot keep a present replica first during the copy, because none remains that may lead. " +
-			"If a remaining one is demoted or out of sync, first end the demotion or wait until it is in sync. " +
+	if moves[0].OfBalance {
+		harm += fmt.Sprintf("The balance cannot keep a present replica first during the copy of %s. ", causesOf(moves)) +
+			"If you can, end the demotion, remove cordoned.log.dirs, or wait until the replica is in sync. " +
 			`Otherwise add the topic to keep, and move it as the guide "Tiered storage" says.`
 	} else {
 		harm += `To avoid that, keep a present replica first in each list, and change the order in a later apply. The guide "Tiered storage" has the steps.`
@@ -51,4 +53,18 @@ func TieredMove(topic string, records Records, ofBalance bool) []Finding {
 	default:
 		return nil
 	}
+}
+
+// causesOf names the partitions of some moves, with the causes of their single step.
+func causesOf(moves []Move) string {
+	partitions := map[string][]int32{}
+	for _, move := range moves {
+		partitions[move.WhyOneStep] = append(partitions[move.WhyOneStep], move.Partition)
+	}
+
+	var texts []string
+	for _, cause := range slices.Sorted(maps.Keys(partitions)) {
+		texts = append(texts, fmt.Sprintf("partitions %s (%s)", display.SomeIDs(partitions[cause]), cause))
+	}
+	return display.Names(texts)
 }

@@ -36,6 +36,7 @@ func tieredMoveCases() cases {
 	ofBalance := func(followsFirst bool) *Moves {
 		moves := away(1, 2)
 		moves.ByTopic["orders"][0].OfBalance, moves.ByTopic["orders"][0].FollowsFirst = true, followsFirst
+		moves.ByTopic["orders"][0].WhyOneStep = "broker 2 is demoted"
 		return moves
 	}
 
@@ -49,7 +50,7 @@ func tieredMoveCases() cases {
 			"a limit in the files":    {given: unlimited.and(filesHave(brokerLimit)), change: away(1, 2), want: found},
 			"only the new leader has": {given: unlimited.and(brokerHas(3, brokerLimit)), change: move([]int32{1, 2}, 3, 2), want: found},
 			"a balance without a present replica": {
-				given: limited, change: ofBalance(false), want: want{harm("data_loss:orders", tieredFault, "end the demotion", "add the topic to keep")},
+				given: limited, change: ofBalance(false), want: want{harm("data_loss:orders", tieredFault, "partitions [0] (broker 2 is demoted)", "end the demotion", "add the topic to keep")},
 			},
 			"brokers describe only the topic": {
 				given: unlimited.and(brokerHas(3, brokerLimit), denied(readBrokerConfigs)), change: move([]int32{1, 2}, 3, 2), want: found,

@@ -49,7 +49,7 @@ func tieredLeaders(ctx context.Context, f *Facts, m *Moves) []risk.Finding {
 		for _, move := range moves {
 			partitions = append(partitions, move.Partition)
 		}
-		return risk.TieredMove(name, f.Records(ctx, name, partitions...), moves[0].OfBalance)
+		return risk.TieredMove(name, f.Records(ctx, name, partitions...), moves)
 	})
 }
 

@@ -290,7 +290,7 @@ func (r *review) shownBytes() (bytes int64, isShown bool) {
 	text := r.shown.String()
 	found := shownCopies.FindStringSubmatch(text)
 	if found == nil {
-		return 0, strings.Contains(text, "No replica is copied") || strings.Contains(text, "no further copy") ||
+		return 0, strings.Contains(text, "No replica is copied") || strings.Contains(text, "about further copies") ||
 			strings.Contains(text, "No replica moves")
 	}
 

@@ -18,7 +18,7 @@ func TestBalanceKeepsItsInvariants(t *testing.T) {
 	runSeeds(t, simulateBalance, "submissions", "elections", "interrupts", "copies above 90 %", "bounded applies",
 		"applies after a broker joined", "moves while a broker is not well", "throttles of another tool", "cancellations",
 		"ways out", "empty plans", "moves that end just before an apply", "balances that nothing limits", "triggers with rates",
-		"followers that are behind")
+		"followers that are behind", "copies behind a leaving replica")
 }
 
 // goal is the configuration of kafka_cluster_balance.
@@ -122,6 +122,9 @@ func (o *operator) editGoal() {
 	switch o.IntN(12) {
 	case 0, 1:
 		o.goal.toEmpty = one
+		if o.isTiered { // some partitions then lose all their replicas
+			o.goal.toEmpty = slices.Clone(oneOf(o.dice, o.partitions...).replicas)
+		}
 	case 2:
 		o.goal.toEmpty = o.downBrokers()
 	case 3:

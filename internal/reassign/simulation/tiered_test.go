@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
 // renewal is how long a follower lacks its tiered offset after its creation, or after the start of its broker.
@@ -55,15 +56,26 @@ func (c *cluster) checkFollower(p *partition, id int32) {
 	}
 }
 
-// checkFirstReplica judges the head of a submitted list. A new replica may be there only if no present one may lead.
+// checkFirstReplica judges the head of a submitted list. A new replica may be there only if no present one can.
 func (c *cluster) checkFirstReplica(p *partition, to []int32) {
-	if !c.isTiered || to[0] == p.replicas[0] && slices.Contains(to, p.leader) {
+	if !c.isTiered {
+		return
+	}
+
+	copies := placement.Added(p.replicas, to)
+	if len(copies) > 0 && !c.apply.stays(to[0]) {
+		c.counts["copies behind a leaving replica"]++
+	}
+	if to[0] == p.replicas[0] && slices.Contains(to, p.leader) {
 		return
 	}
 	c.checkFollower(p, to[0])
 
-	mayLead := func(id int32) bool { return c.isHealthy(p, id) && !slices.Contains(c.apply.demoted, id) }
-	if c.apply.isSteady && !slices.Contains(p.replicas, to[0]) && slices.ContainsFunc(to, mayLead) {
+	// A leaving replica can take the place of a second copy.
+	canBeFirst := func(id int32) bool {
+		return c.isHealthy(p, id) && !slices.Contains(c.apply.demoted, id) && (slices.Contains(to, id) || len(copies) > 1)
+	}
+	if c.apply.isSteady && slices.Contains(copies, to[0]) && slices.ContainsFunc(p.replicas, canBeFirst) {
 		c.violate("a new replica follows first", fmt.Sprintf("%s goes to %v", p, to))
 	}
 }

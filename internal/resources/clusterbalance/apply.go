@@ -250,8 +250,10 @@ func (a *applying) submit(ctx context.Context, w *work) (hasBegun bool) {
 	}
 
 	// A later round may never come, because of max_bytes or growing logs.
-	if jobs := w.orderJobs(results); len(jobs) > 0 && ctx.Err() == nil {
-		a.rates = a.runJobs(ctx, jobs).rates(a.rates, nil)
+	if jobs := w.secondJobs(results); len(jobs) > 0 && ctx.Err() == nil {
+		results = a.runJobs(ctx, jobs)
+		results.addRunning(a.moving)
+		a.rates = results.rates(a.rates, nil)
 	}
 	return len(begun) > 0
 }

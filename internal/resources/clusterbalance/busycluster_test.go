@@ -109,6 +109,9 @@ func (c *busyCluster) reading() reading {
 		}
 		described := d.reading().Topics[0]
 		described.Name = t.name
+		for i, p := range described.Partitions {
+			described.Partitions[i].OfflineReplicas = slices.DeleteFunc(slices.Clone(c.down), func(id int32) bool { return !slices.Contains(p.Replicas, id) })
+		}
 		r.Topics, r.Moving[t.name] = append(r.Topics, described), t.moving
 		r.configs[t.name] = kafkaapi.EntityConfigs{Entity: kafkaapi.Topic(t.name), Configs: t.configs, Err: t.configsErr}
 

@@ -236,7 +236,7 @@ func (w *work) nextLeader(p *partition) int32 {
 	next := w.next(p)
 
 	switch {
-	case w.isUnwell && w.interim[p] != nil && !slices.Contains(next, p.Leader):
+	case w.isUnwell && w.interim[p] != nil && slices.Contains(next, w.interim[p][0]) && !slices.Contains(next, p.Leader):
 		return w.interim[p][0] // no election follows
 	case w.mayElect(p) && (!p.isMoving || w.awaits(p)) && p.endsHealthy(next[0]) && !w.isDemoted(next[0]):
 		return next[0]

@@ -4,7 +4,9 @@ package clusterbalance
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
@@ -12,7 +14,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/riskcheck"
 )
 
-// findInterimLists gives each copy of a limited topic a list with the present replicas first. A new replica that leads
+// findInterimLists gives each copy of a limited topic a list with a present replica first. A new replica that leads
 // right after its copy can delete records (KAFKA-20732). facts are those of the risk checks, which ask the same brokers.
 func (w *work) findInterimLists(ctx context.Context, facts *riskcheck.Facts) {
 	if !w.overestimates {
@@ -29,7 +31,7 @@ func (w *work) findInterimLists(ctx context.Context, facts *riskcheck.Facts) {
 }
 
 // presentFirst returns the next replicas of a partition with the new ones last, because Kafka takes the next one in
-// sync if the first drops out. It returns nil if that is the planned order, or if no present replica may lead.
+// sync if the first drops out. It returns nil if that is the planned order, or if no present replica can be first.
 func (w *work) presentFirst(p *partition) []int32 {
 	next, copies := w.moves[p], w.copies(p)
 	if len(copies) == 0 {
@@ -41,7 +43,7 @@ func (w *work) presentFirst(p *partition) []int32 {
 	choices := slices.Concat([]int32{next[0], p.Leader}, present)
 	i := slices.IndexFunc(choices, func(id int32) bool { return slices.Contains(present, id) && w.mayLead(p, id) })
 	if i < 0 {
-		return nil
+		return w.leavingFirst(p)
 	}
 
 	first := []int32{choices[i]}
@@ -49,6 +51,63 @@ func (w *work) presentFirst(p *partition) []int32 {
 		return list
 	}
 	return nil
+}
+
+// leavingFirst returns a list that keeps a leaving replica first, in place of a copy that the second step makes. That
+// step gives the lead to the planned leader, so its copy cannot wait. It returns nil without such a replica and copy.
+func (w *work) leavingFirst(p *partition) []int32 {
+	next, copies := w.moves[p], w.copies(p)
+	leaving := slices.DeleteFunc(placement.Added(next, p.target), func(id int32) bool { return w.whyNotFirst(p, id) != "" })
+	if len(leaving) == 0 || len(copies) < 2 {
+		return nil
+	}
+	if slices.Contains(leaving, p.Leader) {
+		leaving = slices.Concat([]int32{p.Leader}, leaving)
+	}
+
+	kept, later := w.pairInOneRack(leaving, placement.Added(next[:1], copies))
+	return slices.Concat([]int32{kept}, placement.Added(copies, next), placement.Added([]int32{later}, copies))
+}
+
+// pairInOneRack returns a leaving replica and a copy in its rack, so that the first step loses no rack. Without such a
+// pair, it returns the first replica and the last copy.
+func (w *work) pairInOneRack(leaving, copies []int32) (kept, later int32) {
+	for _, kept := range leaving {
+		for _, later := range slices.Backward(copies) {
+			if rack := w.brokers[kept].rack; rack != "" && rack == w.brokers[later].rack {
+				return kept, later
+			}
+		}
+	}
+	return leaving[0], copies[len(copies)-1]
+}
+
+// whyNotFirst returns a clause that says why an interim list cannot begin with a present replica, or "".
+func (w *work) whyNotFirst(p *partition, id int32) string {
+	switch {
+	case !p.isHealthy(id):
+		return w.health.Why(p.topic.Name, p.PartitionDescription, id)
+	case w.isDemoted(id):
+		return fmt.Sprintf("broker %d is demoted", id)
+	case w.brokers[id].isCordoned: // Kafka rejects a list with such a broker, but does not know the attribute cordoned
+		return fmt.Sprintf("broker %d is cordoned in Kafka", id)
+	}
+	return ""
+}
+
+// whyOneStep returns why the copy of a partition has no interim list.
+func (w *work) whyOneStep(p *partition) string {
+	if len(p.target) == 1 {
+		return "there is only one replica"
+	}
+
+	var causes []string
+	for _, id := range p.target {
+		if cause := w.whyNotFirst(p, id); cause != "" && (len(w.copies(p)) > 1 || slices.Contains(w.moves[p], id)) {
+			causes = append(causes, cause)
+		}
+	}
+	return strings.Join(causes, " and ")
 }
 
 // submitted returns the list with which the move of a partition begins.
@@ -63,14 +122,13 @@ func (w *work) submitted(p *partition) []int32 {
 func (w *work) judgedMoves(p *partition) []risk.Move {
 	moves := risk.MovesOf(p.Partition, p.Leader, p.target, w.moves[p], p.InSyncReplicas)
 	list, isInterim := w.interim[p]
-	if !isInterim {
-		return moves
+	for i, move := range moves {
+		moves[i].FollowsFirst = isInterim
+		if !isInterim && move.IsCopy && move.Leads {
+			moves[i].WhyOneStep = w.whyOneStep(p)
+		}
 	}
-
-	for i := range moves {
-		moves[i].FollowsFirst = true
-	}
-	if list[0] == w.moves[p][0] {
+	if !isInterim || list[0] == w.moves[p][0] {
 		return moves
 	}
 
@@ -79,18 +137,19 @@ func (w *work) judgedMoves(p *partition) []risk.Move {
 	return append(slices.DeleteFunc(first, func(m risk.Move) bool { return m.IsCopy }), moves...)
 }
 
-// orderJobs returns the jobs that give the finished copies with an interim list their planned order.
-func (w *work) orderJobs(copied outcomes) (jobs []reassign.Job) {
+// secondJobs returns the jobs that give the partitions which have reached their interim list the planned one.
+func (w *work) secondJobs(copied outcomes) (jobs []reassign.Job) {
 	done := map[string][]int32{}
 	for _, o := range copied {
 		done[o.job.Topic] = o.Done
 	}
 
 	for _, t := range w.topics {
-		job := reassign.Job{Topic: t.Name, TopicID: t.ID, KeepsCounts: true, Yields: true}
+		job := reassign.Job{Topic: t.Name, TopicID: t.ID, Optional: map[int32]bool{}, KeepsCounts: true, Yields: true}
 		for _, p := range t.partitions {
 			if list, isInterim := w.interim[p]; isInterim && slices.Contains(done[t.Name], p.Partition) {
 				job.Moves = append(job.Moves, reassign.Move{Partition: p.Partition, From: list, To: w.moves[p]})
+				job.Optional[p.Partition] = w.isOptional(p)
 			}
 		}
 		if len(job.Moves) > 0 {

@@ -160,7 +160,7 @@ func (w *work) steps(c conditions) string {
 func (w *work) copiesText(moving int64) string {
 	switch {
 	case w.preview.Replicas == 0 && moving > 0:
-		return "Apply starts no further copy."
+		return "Apply decides about further copies when the reassignments in progress have ended."
 	case w.preview.Replicas == 0:
 		return "No replica is copied."
 	}
