@@ -175,6 +175,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 		resp.Diagnostics.AddAttributeError(path.Root("password_wo"), "No password for the SCRAM credential", detail)
 	default:
 		resp.Diagnostics.Append(r.Run.WarnUnencrypted()...)
+		resp.Diagnostics.Append(warnWhiteSpace(config, plan))
 		if req.State.Raw.IsNull() {
 			resp.Diagnostics.Append(r.checkCreate(ctx, config, plan, former)...)
 		} else {
@@ -184,6 +185,27 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 }
 
 func hasPassword(config model) bool { return !config.Password.IsNull() || !config.PasswordWO.IsNull() }
+
+// writtenPassword returns the password that a write sends, or "" if it is unknown or missing. With ignore_changes, the
+// plan has the password in state, and the configuration may have another one.
+func writtenPassword(config, plan model) string {
+	return cmp.Or(config.PasswordWO.ValueString(), plan.Password.ValueString())
+}
+
+// warnWhiteSpace returns a warning if the password of a write begins or ends with white space, and otherwise nil. The
+// warning has no path, because Terraform would print the line of that attribute, which can have the password.
+func warnWhiteSpace(config, plan model) diag.Diagnostic {
+	if password := writtenPassword(config, plan); password == strings.TrimSpace(password) {
+		return nil
+	}
+
+	detail := "The apply writes the password with that white space, such as the line break at the end of a file. " +
+		"Clients that leave it out cannot log in. To remove it, wrap the value in trimspace()."
+	if !config.PasswordWO.IsNull() {
+		detail += " If you have applied this password already, also set a new password_wo_version, because a new password_wo alone writes nothing."
+	}
+	return diag.NewWarningDiagnostic("SCRAM password begins or ends with white space", detail)
+}
 
 // changes reports whether the plan changes the credential in Kafka. A password that is removed from
 // the configuration stays valid. After an import, the first version does not need a password.
@@ -223,8 +245,7 @@ func (kind) Write(ctx context.Context, run *runstate.Run, config, plan, former m
 	if !changes(config, plan, former) {
 		return nil
 	}
-	// With ignore_changes, the plan has the password in state, and the configuration may have another one.
-	password := cmp.Or(config.PasswordWO.ValueString(), plan.Password.ValueString())
+	password := writtenPassword(config, plan)
 	if password == "" {
 		return errors.New("the plan has no password, because ignore_changes contains password; set password_wo instead")
 	}
