@@ -11,23 +11,24 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 )
 
-// harmsOfAStop names the partitions that suffer if the demoted brokers stop after the apply.
+// harmsOfAStop names the topics that suffer if the demoted brokers stop after the apply.
 func (w *work) harmsOfAStop() (notes []string) {
-	var lastCopies, belowMinimum []string // belowMinimum has the topic of each such partition
+	var lastCopies, belowMinimum []string // both have the topic of each such partition
 	for p := range w.partitions {
 		switch {
 		case w.isDemoted(w.nextLeader(p)) && !slices.ContainsFunc(w.next(p), func(id int32) bool { return w.mayLead(p, id) }):
-			lastCopies = append(lastCopies, p.String())
+			lastCopies = append(lastCopies, p.topic.Name)
 		case w.needsDemotedReplica(p):
 			belowMinimum = append(belowMinimum, p.topic.Name)
 		}
 	}
 
 	if len(lastCopies) > 0 {
-		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s without a healthy replica on another broker "+
+		topics := slices.Compact(slices.Clone(lastCopies))
+		notes = append(notes, fmt.Sprintf("Demoted brokers still lead %s of %s without a healthy replica on another broker "+
 			"that may lead: %s. These partitions go offline if their broker stops before another replica is in sync. "+
 			"Those that allow unclean elections can lose records instead.",
-			display.Count(len(lastCopies), "partition"), display.Names(lastCopies)))
+			display.Count(len(lastCopies), "partition"), display.Count(len(topics), "topic"), display.Names(topics)))
 	}
 	if len(belowMinimum) > 0 {
 		topics := slices.Compact(slices.Clone(belowMinimum))

@@ -68,8 +68,14 @@ func TestDemotionBlamesNoCordonThatEndsWithAnEmptiedBroker(t *testing.T) {
 // The copy is not in sync yet, and the same plan may revert it in the resource of the topic.
 func TestPlanNamesALeaderWhoseSuccessorIsStillBeingCopied(t *testing.T) {
 	expectSays(t, decided(t, gainingReplica(1), demoting(1)), conditions{},
-		"still lead 1 partition", "may lead: t-0.", "go offline if their broker stops before another replica is in sync",
+		"still lead 1 partition", "may lead: t.", "go offline if their broker stops before another replica is in sync",
 		"allow unclean elections can lose records instead")
+}
+
+// A list of partitions would be cut off within the first topic.
+func TestPlanNamesTheTopicsThatGoOffline(t *testing.T) {
+	single := onBrokers(2, 1, []int32{1}, []int32{1}, []int32{2})
+	expectSays(t, single.decide(t, demoting(1)), conditions{}, "still lead 2 partitions of 1 topic without", "may lead: t.")
 }
 
 // The new replica cannot lead either.
