@@ -70,3 +70,12 @@ func TestPlanWarnsOfWhiteSpaceAroundAWrittenPassword(t *testing.T) {
 		})
 	}
 }
+
+func TestPlanWarnsOfWhiteSpaceInATaintedCredential(t *testing.T) {
+	tf := acctest.New(t, values{"bootstrap_servers": acctest.Unknown})
+	r := tf.Open(scramUser, `{"resources": [{"type": "`+scramUser+`", "instances": [{"attributes": {
+		"username": "alice", "scram_mechanism": "`+sha512+`", "scram_iterations": 4096, "password": "canary-word\n"}}]}]}`)
+	config := values{"username": "alice", "scram_mechanism": sha512, "password": "canary-word\n"}
+
+	tf.Walk().ReplaceTainted(r, config).Diagnostics.BesidesWarning(t, "white space", "trimspace()").None(t)
+}
