@@ -21,13 +21,16 @@ resource "kafka_topic_config" "topic" {
   topic  = each.key
   config = each.value
 
-  # Without this, deleting a topic's line resets its configs, such as min.insync.replicas.
+  # Keep the configs that the application has set.
+  unmanaged_keys = ["*"]
+
+  # Without this, deleting a topic's line resets the configs of that line.
   on_destroy = "keep"
 }
 
 check "topics_exist" {
   assert {
     condition     = length(local.missing_topics) == 0
-    error_message = "These topics do not exist: ${join(", ", local.missing_topics)}"
+    error_message = "These topics do not exist, or Terraform may not describe them: ${join(", ", local.missing_topics)}"
   }
 }

@@ -20,7 +20,7 @@ func TestAccTopicConfig_manyTopicsExample(t *testing.T) {
 	w.Write("main.tf", cli.ProviderBlock(c.addresses)+string(example))
 
 	w.Run("apply", "-auto-approve", `-var=topics={ orders = { "flush.ms" = "1000" }, absent = { "flush.ms" = "1000" } }`).
-		Succeeds().Says("These topics do not exist: absent", "1 added")
+		Succeeds().Says("These topics do not exist, or Terraform may not describe them: absent", "1 added")
 	w.Run("apply", "-auto-approve", "-var=topics={}").Succeeds().Says("1 destroyed")
 	c.expectNames("flush.ms")
 }
