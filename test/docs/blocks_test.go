@@ -60,6 +60,7 @@ var exceptions = []struct {
 	{"depends_on = [kafka_cluster_balance.this]", elsewhere, "TestAccRetireABroker applies it"},
 	{`"kafka_broker_config" "broker_1"`, elsewhere, "TestAccGuide_readme or TestAccGuide_getStarted applies it"},
 	{"ssl.keystore", validated, "needs a keystore on the broker"},
+	{`"remote.storage.enable"`, validated, "needs brokers with tiered storage"},
 }
 
 var fence = regexp.MustCompile("(?ms)^ *```(?:terraform|hcl)\n(.*?)^ *```$")

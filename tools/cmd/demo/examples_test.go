@@ -24,6 +24,8 @@ var (
 	retention   = regexp.MustCompile(`"retention\.ms"\s*=\s*"?(\d+)`)
 	// Any retention of a broker can be shorter than the present one, and reaches topics that the example does not name.
 	brokerRetention = regexp.MustCompile(`"log\.(local\.)?retention\.\w+"\s*=.*`)
+	// This value deletes nothing. It is safe if a local limit protects the disks.
+	noSizeLimit = regexp.MustCompile(`"retention\.bytes"\s*=\s*"-1"`)
 )
 
 // defaultRetention is Kafka's default of retention.ms, in milliseconds.
@@ -32,6 +34,10 @@ const defaultRetention = 7 * 24 * 60 * 60 * 1000
 // risk returns the first config in a Terraform configuration that may do harm on a cluster that the
 // author does not know.
 func risk(configuration string) string {
+	if strings.Contains(configuration, `"local.retention.bytes"`) {
+		configuration = noSizeLimit.ReplaceAllString(configuration, "")
+	}
+
 	if found := cmp.Or(brokerRetention.FindString(configuration), riskyConfig.FindString(configuration)); found != "" {
 		return found
 	}
@@ -105,6 +111,10 @@ func TestRiskIsFound(t *testing.T) {
 		`"max.connections" = "2000"`:        "max.connections",
 		`"retention.ms" = "604800000"`:      "",
 		`"max.message.bytes" = "2097152"`:   "",
+		`"retention.bytes" = "-1"`:          "retention.bytes",
+
+		`"retention.bytes" = "-1", "local.retention.bytes" = "1000"`:   "",
+		`"retention.bytes" = "2000", "local.retention.bytes" = "1000"`: "retention.bytes",
 	} {
 		if got := risk(configuration); (got == "") != (want == "") || !strings.Contains(got, want) {
 			t.Errorf("risk(%s) = %q, want %q", configuration, got, want)
