@@ -299,7 +299,10 @@ func TestDeadFollowerHoldsNoElection(t *testing.T) {
 	c.behindUntil[3] = 24 * time.Hour
 	c.events = map[time.Duration]func(){renewal: func() { c.down = []int32{3} }}
 
-	said := c.apply(t, c.applying, demoting(1))
+	g := demoting(1)
+	g.Scope = placement.DemoteOnly
+
+	said := c.apply(t, c.applying, g)
 	if said.HasError() || said.took > 2*renewal || c.ledPartitions()[2] != 1 {
 		t.Errorf("After %s, the brokers lead %v:\n%s", said.took, c.ledPartitions(), said)
 	}
