@@ -18,6 +18,7 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/overview"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/placement"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
+	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 )
 
@@ -237,9 +238,7 @@ func (a *applying) move(ctx context.Context, w *work) {
 
 // submit runs the jobs of some work, and records what they have moved and left. It reports whether a move has begun.
 func (a *applying) submit(ctx context.Context, w *work) (hasBegun bool) {
-	results := a.runJobs(ctx, w.jobs())
-	results.addRunning(a.moving)
-	a.rates = results.rates(a.rates, w.rates)
+	results := a.runMoves(ctx, w.jobs(), w.rates)
 
 	begun := results.begun()
 	for p := range w.moves {
@@ -251,11 +250,17 @@ func (a *applying) submit(ctx context.Context, w *work) (hasBegun bool) {
 
 	// A later round may never come, because of max_bytes or growing logs.
 	if jobs := w.secondJobs(results); len(jobs) > 0 && ctx.Err() == nil {
-		results = a.runJobs(ctx, jobs)
-		results.addRunning(a.moving)
-		a.rates = results.rates(a.rates, nil)
+		a.runMoves(ctx, jobs, nil)
 	}
 	return len(begun) > 0
+}
+
+// runMoves is runJobs that notes the moves and the rates which are left. given are the rates that the jobs are to remove.
+func (a *applying) runMoves(ctx context.Context, jobs []reassign.Job, given throttle.Rates) outcomes {
+	results := a.runJobs(ctx, jobs)
+	results.addRunning(a.moving)
+	a.rates = results.rates(a.rates, given)
+	return results
 }
 
 // await runs jobs that change no topic, so it takes no lock.
