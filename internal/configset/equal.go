@@ -41,7 +41,7 @@ func Equal(t Type, a, b string) bool {
 	case Int, Short, Long:
 		return sameNumber(integer, a, b)
 	case Double:
-		return sameNumber(javaDouble, a, b)
+		return sameNumber(Number, a, b)
 	case List:
 		return sameList(a, b)
 	case String:
@@ -164,14 +164,6 @@ func double(text string) (float64, bool) {
 	}
 	x, err := strconv.ParseFloat(text, 64)
 	return x, err == nil
-}
-
-// javaDouble is double with the suffixes that Java accepts, as in "0.5d".
-func javaDouble(text string) (float64, bool) {
-	if last := len(text) - 1; last > 0 && strings.ContainsAny(text[last:], "dDfF") {
-		text = text[:last]
-	}
-	return double(text)
 }
 
 // sameList compares the items in order. Repeated items count once, because brokers since Kafka 4.2

@@ -50,6 +50,7 @@ func TestEqual(t *testing.T) {
 		{"unknown type: number", Unknown, "0100", "100", true},
 		{"unknown type: integers that a double rounds", Unknown, "9223372036854775807", "9223372036854775806", false},
 		{"double with the suffix of Java", Double, "0.5d", "0.5", true},
+		{"double in hexadecimal", Double, "0x1p-1", "0.5", true},
 		{"unknown type: double", Unknown, "1.0E8", "100000000.0", true},
 		{"unknown type: boolean", Unknown, "True", "true", true},
 		{"unknown type: list", Unknown, "a, b", "a,b", true},
