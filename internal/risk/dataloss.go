@@ -238,13 +238,13 @@ func (l Loss) recordFindings(records Records) []Finding {
 	if l.hasUnknown() && len(findings) > 0 && !findings[0].IsNote() {
 		findings[0] = l.notChecked(findings[0].Risk, Reason{Text: l.whyUnknown})
 	}
-	switch isUnseen := l.mayExceedUnseen(records); {
+	switch whyUnseen, isUnseen := l.mayExceedUnseen(records); {
 	case len(findings) > 0 && !findings[0].IsNote(): // a risk keeps its finding
 		if isUnseen {
-			findings = append(findings, l.notChecked(UnreadDataLoss, onlyLocalSizes))
+			findings = append(findings, l.notChecked(UnreadDataLoss, whyUnseen))
 		}
 	case isUnseen:
-		findings = append(l.withResets(records, nil), l.notChecked(UnreadDataLoss, onlyLocalSizes))
+		findings = append(l.withResets(records, nil), l.notChecked(UnreadDataLoss, whyUnseen))
 	default:
 		findings = l.withResets(records, findings)
 	}

@@ -83,7 +83,7 @@ func TestRecordsThatEachRuleReaches(t *testing.T) {
 		"age":                     {nil, Values{retentionMs: "1"}, "deletes up to 5 records"},
 		"size":                    {nil, Values{retentionBytes: "200"}, "may be deleted retention.bytes: unlimited -> 200 B"},
 		"age, and a large size":   {nil, Values{retentionMs: "1", retentionBytes: "1000"}, "deletes up to 5 records"},
-		"size in tiered storage":  {tiered, Values{retentionBytes: "5000"}, ""},
+		"size in tiered storage":  {tiered, Values{retentionBytes: "100000"}, ""},
 		"local retention":         {tiered, Values{"local.retention.ms": "1"}, ""},
 		"tiered storage ends":     {tiered, Values{remoteStorage: "false", deletesRemote: "True"}, "deletes up to 4 records"},
 		"nothing guards the end":  {tiered, Values{remoteStorage: "false"}, "deletes up to 4 records"},

@@ -89,9 +89,12 @@ func (l Loss) withResets(records Records, notes []Finding) []Finding {
 		return notes
 	}
 
+	isSizeLocal := func(c cause) bool { return c.reach.isSizeLocal }
+	mayDeleteNow := slices.ContainsFunc(l.causes, isSizeLocal) || l.has(bySize) && records.HasRemote()
+
 	var risks []Finding
 	for _, object := range objects {
-		risks = append(risks, shorteningReset{of: object, topics: []string{l.Topic}, loss: l}.finding())
+		risks = append(risks, shorteningReset{of: object, topics: []string{l.Topic}, loss: l, mayDeleteNow: mayDeleteNow}.finding())
 	}
 	return append(risks, slices.DeleteFunc(notes, func(note Finding) bool { return note.Summary == otherCleanup })...)
 }
@@ -101,6 +104,8 @@ type shorteningReset struct {
 	of     Configured
 	topics []string
 	loss   Loss
+	// mayDeleteNow says that one of the topics gets a size limit, and that brokers do not report its whole size.
+	mayDeleteNow bool
 }
 
 func (r shorteningReset) finding() Finding {
@@ -115,7 +120,7 @@ func (r shorteningReset) finding() Finding {
 	}
 
 	kafka := "Kafka deletes no record now, but it"
-	if slices.ContainsFunc(r.loss.causes, func(c cause) bool { return c.reach.isSizeLocal }) {
+	if r.mayDeleteNow {
 		kafka = "Kafka"
 	}
 
@@ -132,6 +137,7 @@ func joinedResets(ofTopics []Finding) (joined []Finding) {
 	for _, f := range ofTopics {
 		if i := slices.IndexFunc(resets, func(r shorteningReset) bool { return r.of == f.reset.of }); i >= 0 {
 			resets[i].topics = append(resets[i].topics, f.reset.topics...)
+			resets[i].mayDeleteNow = resets[i].mayDeleteNow || f.reset.mayDeleteNow
 		} else {
 			resets = append(resets, *f.reset)
 		}

@@ -2,12 +2,7 @@
 
 package riskcheck
 
-import (
-	"slices"
-	"testing"
-
-	"github.com/kafka-layout/terraform-provider-kafka/internal/risk"
-)
+import "testing"
 
 const confluentTiering = "confluent.tier.enable=true"
 
@@ -17,7 +12,6 @@ func TestSizeLimitWithOnlyLocalSizes(t *testing.T) {
 	own := given{topic("orders", confluentTiering+" max.message.bytes=1000", records(10, day))}
 	inherited := given{topic("orders", "", records(10, day)), filesHave(confluentTiering)}
 	stop := want{unchecked("unread_data_loss:orders", "only the local size", "tools of your platform")}
-	inApply := func(c *fakeCluster) { c.settings.IsApply = true }
 	underAnotherName := given{topic("orders", "", records(10, day)), func(c *fakeCluster) { c.onlyOfTopics = values(confluentTiering) }}
 
 	// A retention of two days deletes the first two records.
@@ -25,7 +19,7 @@ func TestSizeLimitWithOnlyLocalSizes(t *testing.T) {
 	withAge := func(bytes string) Change { return setTopic("orders", "retention.ms=172800000 retention.bytes="+bytes) }
 	lossByAge := harm("data_loss:orders", "up to 2 records")
 
-	for name, s := range map[string]scenario{
+	scenarios{
 		"the topic turns tiering on":       {given: own, change: limit("5000"), want: stop},
 		"the brokers turn it on":           {given: inherited, change: limit("5000"), want: stop},
 		"a default of the cluster":         {given: inherited, change: setDefault("log.retention.bytes=5000"), want: stop},
@@ -44,10 +38,10 @@ func TestSizeLimitWithOnlyLocalSizes(t *testing.T) {
 			given: aged, change: setDefault("log.retention.ms=172800000 log.retention.bytes=5000"), want: want{lossByAge, stop[0]},
 		},
 		"a proved loss beside one by age": {given: aged, change: withAge("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
-		"an apply with a loss by age":     {given: aged.and(inApply), change: withAge("5000"), want: want{lossByAge}},
+		"an apply with a loss by age":     {given: aged.and(beforeWrite), change: withAge("5000"), want: want{lossByAge}},
 
-		"an apply with records that are new": {given: own.and(inApply), change: limit("5000")},
-		"an apply with a proved loss":        {given: own.and(inApply), change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
+		"an apply with records that are new": {given: own.and(beforeWrite), change: limit("5000")},
+		"an apply with a proved loss":        {given: own.and(beforeWrite), change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
 
 		"the local size proves a loss": {given: own, change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
 		"the records are larger than the topic accepts now": {
@@ -67,12 +61,7 @@ func TestSizeLimitWithOnlyLocalSizes(t *testing.T) {
 			given:  given{ordersOn23(confluentTiering), brokerHas(1, "log.retention.bytes=1000")},
 			change: away(1, 2), want: want{harm("data_loss:orders", "10 records")},
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			cluster := s.given.cluster()
-			s.want.check(t, slices.DeleteFunc(Check(t.Context(), cluster.facts(), cluster.planned(s.change)), risk.Finding.IsNote))
-		})
-	}
+	}.checkRisks(t)
 }
 
 func TestResetWithOnlyLocalSizesDoesNotPromiseThatRecordsStay(t *testing.T) {

@@ -145,8 +145,8 @@ func sizeCases() cases {
 			"tiered records count as well": {given: tiered, change: limit("700"), want: want{harm("data_loss:orders", "up to 3 records")}},
 		},
 		beside: scenarios{
-			"a partition of that size":        {given: orders, change: limit("1000")},
-			"a tiered partition of that size": {given: tiered, change: limit("1000")},
+			"a partition of that size":     {given: orders, change: limit("1000")},
+			"a tiered partition far below": {given: tiered, change: limit("100000")},
 		},
 		unread: scenarios{
 			"sizes": {given: orders.and(denied(readSizes)), change: limit("1000"), want: want{unchecked("unread_data_loss:orders", reasonFor(readSizes))}},

@@ -52,7 +52,7 @@ func TestPlainAndTieredTopicsHaveTheSameVerdicts(t *testing.T) {
 	for _, c := range []struct{ key, brokerKey, value, large, small string }{
 		{"retention.ms", "log.retention.ms", "432000000", "", ""},
 		{"retention.ms", "log.retention.ms", "86400000", "unread_data_loss", "data_loss"},
-		{"retention.bytes", "log.retention.bytes", "9000000", "", ""},
+		{"retention.bytes", "log.retention.bytes", "900000000", "", ""},
 		{"retention.bytes", "log.retention.bytes", "7000000", "data_loss", "data_loss"},
 		{"retention.bytes", "log.retention.bytes", "4000000", "unread_data_loss", "data_loss"},
 		{"max.message.bytes", "message.max.bytes", "500000", "", ""},
@@ -70,6 +70,13 @@ func TestPlainAndTieredTopicsHaveTheSameVerdicts(t *testing.T) {
 				}
 			}
 		}
+	}
+
+	t.Log("Only a tiered topic stops for a limit just above its size, because that size is an estimate.")
+	justAbove := configs{"retention.bytes": "9000000"}
+	for _, of := range topics {
+		h.Plan(of[0].resource, of[0].with(justAbove)).Diagnostics.None(t)
+		h.Plan(of[1].resource, of[1].with(justAbove)).Diagnostics.One(t).Expect(t, "does not report their size", "Risk: unread_data_loss:"+of[1].name)
 	}
 
 	t.Log("The counts and sizes of lost records include tiered storage.")

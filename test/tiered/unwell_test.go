@@ -56,7 +56,7 @@ func TestPlanJobThatCanOnlyReadWhileABrokerIsDown(t *testing.T) {
 	expectVerdicts := func(topic string) {
 		t.Helper()
 		errorsOf(topic, configs{"retention.ms": "432000000"}).None(t)
-		errorsOf(topic, configs{"retention.bytes": "9000000"}).None(t)
+		errorsOf(topic, configs{"retention.bytes": "900000000"}).None(t)
 		errorsOf(topic, oneDay).One(t).Expect(t, "2,000 records (about 3.8 MiB)", "Risk: data_loss:"+topic)
 		errorsOf(topic, smaller).One(t).Expect(t, "(about 3.9 MiB)", "Risk: data_loss:"+topic)
 	}
