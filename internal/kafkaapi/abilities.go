@@ -21,6 +21,9 @@ const (
 // The versions of Fetch that came with Kafka 3.5, 3.7, 3.9 and 4.1.
 const fetchOf35, fetchOf37, fetchOf39, fetchOf41 = 15, 16, 17, 18
 
+// version4dot4IV1 is the level of the feature metadata.version that Kafka calls 4.4-IV1.
+const version4dot4IV1 = 32
+
 // firstWithVolumes is the version of DescribeLogDirs that Kafka 3.3 added (KIP-827).
 const firstWithVolumes = 4
 
@@ -93,7 +96,9 @@ func (c *Client) CapsMinInSync() bool {
 
 // ConfigDialect has the ways in which versions of Kafka treat configs and quotas differently. risk.ConfigDialect
 // describes the fields.
-type ConfigDialect struct{ HasZooKeeper, IgnoresUnclean, StoresZeroQuotas, IgnoresSnapshotAtStart bool }
+type ConfigDialect struct {
+	HasZooKeeper, IgnoresUnclean, StoresZeroQuotas, IgnoresSnapshotAtStart, OverestimatesWithoutCopies bool
+}
 
 // ConfigDialect returns how the cluster treats configs and quotas. Call it after a request has succeeded.
 func (c *Client) ConfigDialect() ConfigDialect {
@@ -103,6 +108,9 @@ func (c *Client) ConfigDialect() ConfigDialect {
 		StoresZeroQuotas: c.Abilities().HasZooKeeper || !c.transport.Offers(apiFetch, fetchOf35),
 
 		IgnoresSnapshotAtStart: !c.transport.IsKRaft() || !c.transport.Offers(apiFetch, fetchOf41),
+
+		OverestimatesWithoutCopies: c.OverestimatesTieredLogs() && !c.Abilities().HasZooKeeper &&
+			c.transport.Features()["metadata.version"] < version4dot4IV1,
 	}
 }
 

@@ -263,10 +263,9 @@ type ACLDialect struct{ IgnoresRanges, WildcardSkipsAsterisks, NeedsIdempotentWr
 // ACLDialect returns how the brokers read ACLs. Other platforms than Apache Kafka are not known to have any of its
 // traits. Call it after a request has succeeded.
 //
-// An address range counts only from metadata.version 4.4-IV1 on, although brokers of Kafka 4.4 match a stored one
-// before that upgrade.
+// An address range counts only from metadata.version 4.4-IV1 on (KIP-1276), although brokers of Kafka 4.4 match a
+// stored one before that upgrade.
 func (c *Client) ACLDialect() ACLDialect {
-	const version4dot4IV1 = 32 // KIP-1276
 	zooKeeper, kRaft := c.Abilities().HasZooKeeper, c.Abilities().AssignsToFenced
 
 	return ACLDialect{

@@ -51,6 +51,42 @@ func TestConfluentServerCountsAsKRaft(t *testing.T) {
 	}
 }
 
+func TestClustersThatOverestimateWithoutCopies(t *testing.T) {
+	for name, tt := range map[string]struct {
+		fetch int16
+		// level is that of metadata.version, 0 for a cluster with ZooKeeper.
+		level int16
+		want  bool
+	}{
+		"Kafka 3.8":                {fetch: 16, level: 20},
+		"Kafka 3.9 with ZooKeeper": {fetch: 17},
+		"Kafka 3.9":                {fetch: 17, level: 21, want: true},
+		"4.4-IV0":                  {fetch: 18, level: 31, want: true},
+		"4.4-IV1":                  {fetch: 18, level: 32},
+	} {
+		t.Run(name, func(t *testing.T) {
+			release, lacks := kversion.V4_1_0(), kmsg.LeaderAndISR
+			release.SetMaxKeyVersion(int16(kmsg.DescribeQuorum), 0)
+			release.SetMaxKeyVersion(int16(kmsg.LeaderAndISR), 0)
+			release.SetMaxKeyVersion(int16(kmsg.Fetch), tt.fetch)
+			features := []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "metadata.version", MaxVersionLevel: tt.level}}
+			if tt.level == 0 {
+				lacks, features = kmsg.DescribeQuorum, nil
+			}
+
+			c, fake := fakeClient(t, kfake.NumBrokers(1))
+			fakebroker.Offer(fake, release, fakebroker.Without(lacks), func(r *kmsg.ApiVersionsResponse) { r.FinalizedFeatures = features })
+			if _, err := c.Cluster(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+
+			if got := c.ConfigDialect(); got.OverestimatesWithoutCopies != tt.want || got.HasZooKeeper != (tt.level == 0) {
+				t.Errorf("The dialect is %+v", got)
+			}
+		})
+	}
+}
+
 // askedVersions makes a fake offer ApiVersions from oldest to newest. The result returns the versions that clients have sent.
 func askedVersions(fake *kfake.Cluster, oldest, newest int16) func() []int16 {
 	var mu sync.Mutex

@@ -32,6 +32,9 @@ type ConfigDialect struct {
 	// IgnoresSnapshotAtStart says that a broker does not start with the dynamic configs of its last metadata
 	// snapshot, as with ZooKeeper and before Kafka 4.1 (KAFKA-17431).
 	IgnoresSnapshotAtStart bool
+	// OverestimatesWithoutCopies says that a restarted leader counts tiered segments twice if the topic has stopped its
+	// copies, as with KRaft from Kafka 3.9 until metadata.version 4.4-IV1 (KAFKA-20732).
+	OverestimatesWithoutCopies bool
 }
 
 // ConfigChange has the effective configs of a topic or a broker before and after a planned change.

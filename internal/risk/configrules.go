@@ -26,6 +26,7 @@ var configRules = []configRule{
 	{DataLoss, []string{cleanupPolicy, remoteStorage}, lessCompaction},
 	{DataLoss, []string{tombstoneRetention}, shorterTombstones},
 	{DataLoss, []string{remoteStorage, deletesRemote, mskDisablePolicy}, endOfTieredStorage},
+	{DataLoss, []string{copiesDisabled, retentionBytes}, limitWithStoppedCopies},
 	{DataLoss, []string{uncleanElection}, uncleanLeaders},
 
 	{Outage, []string{MinInSync}, tooFewInSync},

@@ -356,11 +356,14 @@ func (l Loss) harm(name Name, verb, detail string) Finding {
 	case l.deletesTopic:
 		records = "All records"
 	}
-	return Harm(name, l.Topic, fmt.Sprintf("%s of topic %q %s be deleted", records, l.Topic, verb), detail+l.howToKeep("")+l.wayOut.line())
+	return Harm(name, l.Topic, fmt.Sprintf("%s of topic %q %s be deleted", records, l.Topic, verb), detail+l.remedies())
 }
 
+// remedies returns the ways to avoid the loss. Each begins with a line break.
+func (l Loss) remedies() string { return l.lineOfStoppedCopies() + l.howToKeep("") + l.wayOut.line() }
+
 func (l Loss) notChecked(name Name, reason Reason) Finding {
-	reason = reason.With(l.Causes() + l.howToKeep("") + l.wayOut.line())
+	reason = reason.With(l.Causes() + l.remedies())
 	finding := NotChecked(name, l.Topic, fmt.Sprintf("which records topic %q loses", l.Topic), reason)
 	finding.HasUnknown = l.hasUnknown()
 	return finding

@@ -20,6 +20,7 @@ const (
 	tombstoneRetention = "delete.retention.ms"
 	remoteStorage      = "remote.storage.enable"
 	deletesRemote      = "remote.log.delete.on.disable"
+	copiesDisabled     = "remote.log.copy.disable"
 	mskDisablePolicy   = "remote.log.msk.disable.policy" // only Amazon MSK has it
 	uncleanElection    = "unclean.leader.election.enable"
 )
@@ -45,6 +46,8 @@ type reach struct {
 	batchBytes int64
 	// isSizeLocal says that the size of a log may leave out tiered storage, and that no request shows how much is there.
 	isSizeLocal bool
+	// byStoppedCopies says that the effect is that of limitWithStoppedCopies.
+	byStoppedCopies bool
 }
 
 type criterion int

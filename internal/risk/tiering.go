@@ -3,6 +3,7 @@
 package risk
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -10,7 +11,7 @@ import (
 )
 
 // tieringDefaults has the defaults of the configs that topics do not inherit from brokers.
-var tieringDefaults = Values{remoteStorage: "false", deletesRemote: "false", mskDisablePolicy: "None"}
+var tieringDefaults = Values{remoteStorage: "false", copiesDisabled: "false", deletesRemote: "false", mskDisablePolicy: "None"}
 
 // TieringDefault returns the value of a config of tiered storage after a reset, which brokers do not describe.
 func TieringDefault(key string) (string, bool) {
@@ -34,6 +35,38 @@ func endOfTieredStorage(c ConfigChange) (Effect, bool) {
 		"To stop only the copying, you need Kafka 3.9 or later with KRaft."
 	isRejected := c.was(deletesRemote) != "" && !c.dialect.HasZooKeeper
 	return effect, !isRejected
+}
+
+// limitWithStoppedCopies: the task that copies segments also finds out which ones tiered storage has. Without it, a
+// leader that has restarted counts the local copies of these segments again (KAFKA-20732).
+func limitWithStoppedCopies(c ConfigChange) (Effect, bool) {
+	was, will := c.retention(retentionBytes)
+	hadBoth := configset.IsTrue(c.was(copiesDisabled)) && was < math.MaxInt64
+	getsBoth := mayBeTrue(c.will(copiesDisabled)) && will < math.MaxInt64
+	staysTiered := c.isTiered() && mayBeTrue(c.will(remoteStorage))
+
+	return Effect{
+		Reason: "With both remote.log.copy.disable = true and a retention.bytes, a broker that leads after its restart can overestimate " +
+			"the size of a partition, and delete the oldest records even below the limit (KAFKA-20732).",
+		reach: reach{by: everyRecord, some: true, byStoppedCopies: true},
+	}, c.dialect.OverestimatesWithoutCopies && staysTiered && getsBoth && !hadBoth
+}
+
+// lineOfStoppedCopies returns the remedy for limitWithStoppedCopies. It begins with a line break, or is empty.
+func (l Loss) lineOfStoppedCopies() string {
+	if !slices.ContainsFunc(l.causes, func(c cause) bool { return c.reach.byStoppedCopies }) {
+		return ""
+	}
+	return "\nLeave the topic as it is, or set retention.bytes = -1 with local.retention.bytes = -2 on it. " +
+		"No size then limits the topic on the brokers' disks."
+}
+
+// hasStoppedCopiesWith reports whether the edits of a cause also stop the plan for limitWithStoppedCopies. That stop
+// does not count if it needs further edits, because in another order the plan would not know them yet.
+func (l Loss) hasStoppedCopiesWith(c cause, records Records) bool {
+	return slices.ContainsFunc(l.causes, func(other cause) bool {
+		return other.reach.byStoppedCopies && other.requests == c.requests && other.hasRecords(records)
+	})
 }
 
 // policies returns the cleanup policy in effect before and after the change. Tiered storage applies the retention also
@@ -60,5 +93,7 @@ func (c ConfigChange) isBesideThePolicy(rule configRule, key string) bool {
 		configset.Trim(c.was(cleanupPolicy)) != "" && configset.Trim(c.will(cleanupPolicy)) != ""
 }
 
-// TieringSwitch returns the config that turns tiered storage on, with its default.
-func TieringSwitch() (key, value string) { return remoteStorage, tieringDefaults[remoteStorage] }
+// TieringSwitches returns the configs that turn tiered storage on and its copies off, with their defaults.
+func TieringSwitches() Values {
+	return Values{remoteStorage: tieringDefaults[remoteStorage], copiesDisabled: tieringDefaults[copiesDisabled]}
+}

@@ -130,8 +130,9 @@ func layersOf(described kafkaapi.EntityConfigs) risk.Layers {
 			add(kafkaapi.SourceDefault, key, value)
 		}
 	}
-	key, off := risk.TieringSwitch() // a broker does not describe it for itself
-	add(kafkaapi.SourceDefault, key, off)
+	for key, value := range risk.TieringSwitches() { // a broker does not describe them for itself
+		add(kafkaapi.SourceDefault, key, value)
+	}
 
 	maps.DeleteFunc(layers[risk.BrokerLevel], func(key, _ string) bool { return risk.IsIgnoredOnBroker(key, effective) })
 	return layers
