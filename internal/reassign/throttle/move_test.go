@@ -3,6 +3,7 @@
 package throttle_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -10,7 +11,6 @@ import (
 	"github.com/kafka-layout/terraform-provider-kafka/internal/kafkaapi"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/reassign/throttle"
-	"github.com/kafka-layout/terraform-provider-kafka/internal/runstate"
 	"github.com/kafka-layout/terraform-provider-kafka/internal/testutil/testbed"
 )
 
@@ -24,9 +24,15 @@ func (b bench) run(e *reassign.Executor, topic string, moves ...throttle.Move) {
 	b.quiet(outcome.Warnings)
 }
 
+// untiered is a cluster without limited topics.
+type untiered struct{ *kafkaapi.Leaders }
+
+func (untiered) LimitedReplicas(context.Context, []kafkaapi.Replica) map[kafkaapi.Replica]bool {
+	return nil
+}
+
 func executor(client *kafkaapi.Client, bytesPerSecond int64) *reassign.Executor {
-	run := runstate.Run{Kafka: client, Reassignment: reassign.Settings{ThrottleBytesPerSecond: bytesPerSecond}}
-	return run.NewExecutor()
+	return reassign.New(untiered{client.NewLeaders(0)}, reassign.Settings{ThrottleBytesPerSecond: bytesPerSecond})
 }
 
 // Brokers copy no faster than the throttle, and nothing is left afterwards. A busy machine only slows the copy, so the
