@@ -37,6 +37,8 @@ type review struct {
 	sizes      map[*partition]int64
 	// isOverfilled: producers have written more than a volume holds. That would have stopped a real broker.
 	isOverfilled bool
+	// owedRacks has the former number of racks of the partitions whose first step has fewer.
+	owedRacks map[*partition]int
 	// resumes: an earlier apply has left reassignments in progress.
 	resumes bool
 	// copied is the size of the new replicas when the apply began. Nobody can limit what producers add to them.
@@ -77,7 +79,7 @@ func (c *cluster) hasReplicas(id int32) bool {
 func (c *cluster) beginBalance(a *apply) {
 	defer c.look()()
 
-	c.apply, a.began = a, time.Now()
+	c.apply, a.began, a.owedRacks = a, time.Now(), map[*partition]int{}
 	a.isSteady = c.isQuiet() && a.interruptAfter == 0
 	a.isUnchanged = a.isUnchanged && a.isSteady
 	a.unwell, a.formerFill, a.sizes = c.unwellBrokers(), map[*volume]int64{}, map[*partition]int64{}
@@ -171,8 +173,21 @@ func (c *cluster) checkRacks(p *partition, to []int32, text string) {
 	}
 
 	isAnnounced := strings.Contains(c.apply.shown.String(), "fewer racks")
-	if c.apply.isUnchanged && c.countRacks(to) < c.countRacks(p.replicas) && !isAnnounced {
+	switch {
+	case !c.apply.isUnchanged || c.countRacks(to) >= c.countRacks(p.replicas) || isAnnounced:
+	case c.isTiered && slices.Contains(p.replicas, to[0]):
+		c.apply.owedRacks[p] = c.countRacks(p.replicas) // to[0] may leave in a second step
+	default:
 		c.violate("the plan announces fewer racks", text)
+	}
+}
+
+// checkOwedRacks fails if an apply has ended with the fewer racks of a first step.
+func (c *cluster) checkOwedRacks() {
+	for p, racks := range c.apply.owedRacks {
+		if c.countRacks(p.replicas) < racks {
+			c.violate("the plan announces fewer racks", fmt.Sprintf("%s had %d racks", p, racks))
+		}
 	}
 }
 
@@ -258,6 +273,7 @@ func (c *cluster) endBalance(said acctest.Diagnostics) {
 	}
 	if a.isSteady && len(said.Errors()) == 0 {
 		c.checkDemoted()
+		c.checkOwedRacks()
 	}
 }
 

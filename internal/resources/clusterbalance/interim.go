@@ -54,7 +54,7 @@ func (w *work) presentFirst(p *partition) []int32 {
 }
 
 // leavingFirst returns a list that keeps a leaving replica first, in place of a copy that the second step makes. That
-// step gives the lead to the planned leader, so its copy cannot wait. It returns nil without such a replica and copy.
+// copy is not the planned leader, which leads right after the second step. It returns nil without such a replica and copy.
 func (w *work) leavingFirst(p *partition) []int32 {
 	next, copies := w.moves[p], w.copies(p)
 	leaving := slices.DeleteFunc(placement.Added(next, p.target), func(id int32) bool { return w.whyNotFirst(p, id) != "" })
@@ -65,21 +65,23 @@ func (w *work) leavingFirst(p *partition) []int32 {
 		leaving = slices.Concat([]int32{p.Leader}, leaving)
 	}
 
-	kept, later := w.pairInOneRack(leaving, placement.Added(next[:1], copies))
-	return slices.Concat([]int32{kept}, placement.Added(copies, next), placement.Added([]int32{later}, copies))
-}
+	listWith := func(kept, later int32) []int32 {
+		return slices.Concat([]int32{kept}, placement.Added(copies, next), placement.Added([]int32{later}, copies))
+	}
 
-// pairInOneRack returns a leaving replica and a copy in its rack, so that the first step loses no rack. Without such a
-// pair, it returns the first replica and the last copy.
-func (w *work) pairInOneRack(leaving, copies []int32) (kept, later int32) {
+	// With a pair in one rack, the first step has the planned racks.
+	candidates := placement.Added(next[:1], copies)
 	for _, kept := range leaving {
-		for _, later := range slices.Backward(copies) {
-			if rack := w.brokers[kept].rack; rack != "" && rack == w.brokers[later].rack {
-				return kept, later
+		for _, later := range slices.Backward(candidates) {
+			if w.racks[kept] != "" && w.racks[kept] == w.racks[later] {
+				return listWith(kept, later)
 			}
 		}
 	}
-	return leaving[0], copies[len(copies)-1]
+
+	last := candidates[len(candidates)-1]
+	byRacks := func(a, b int32) int { return w.racks.Count(listWith(a, last)) - w.racks.Count(listWith(b, last)) }
+	return listWith(slices.MaxFunc(leaving, byRacks), last)
 }
 
 // whyNotFirst returns a clause that says why an interim list cannot begin with a present replica, or "".
@@ -102,7 +104,7 @@ func (w *work) whyOneStep(p *partition) string {
 	}
 
 	var causes []string
-	for _, id := range p.target {
+	for _, id := range slices.Sorted(slices.Values(p.target)) {
 		if cause := w.whyNotFirst(p, id); cause != "" && (len(w.copies(p)) > 1 || slices.Contains(w.moves[p], id)) {
 			causes = append(causes, cause)
 		}

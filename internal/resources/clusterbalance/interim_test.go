@@ -133,6 +133,7 @@ func TestInterimListWithALeavingReplica(t *testing.T) {
 		"the rack of the leader": {from: ids{2, 1, 3}, to: ids{4, 5, 6}, racks: threeRacks, want: ids{2, 4, 6}},
 		"both leaders in a rack": {from: ids{1, 2, 3}, to: ids{4, 5, 6}, racks: threeRacks, want: ids{2, 4, 6}},
 		"no other pair":          {from: ids{1, 2, 3}, to: ids{4, 6, 5}, racks: threeRacks, cordoned: ids{2, 3}, want: ids{1, 4, 6}},
+		"no pair, but two racks": {from: ids{1, 2}, to: ids{4, 6}, racks: threeRacks, want: ids{2, 4}},
 		"a demoted one stays":    {from: ids{3, 1, 2}, to: ids{4, 5, 3}, demoted: ids{3}, want: ids{1, 3, 4}},
 		"the leader is demoted":  {from: ids{1, 2}, to: ids{4, 5}, demoted: ids{1}, want: ids{2, 4}},
 		"the first one lags":     {from: ids{1, 2}, to: ids{4, 5}, lagging: ids{1}, want: ids{2, 4}},
@@ -142,7 +143,7 @@ func TestInterimListWithALeavingReplica(t *testing.T) {
 		"one replica":             {from: ids{1}, to: ids{4}, cause: "there is only one replica"},
 		"the only copy must lead": {from: ids{1, 2}, to: ids{4, 2}, demoted: ids{2}, cordoned: ids{1}, cause: "broker 2 is demoted"},
 		"none can be kept": {
-			from: ids{1, 2}, to: ids{4, 5}, cordoned: ids{1}, lagging: ids{2},
+			from: ids{2, 1}, to: ids{4, 5}, cordoned: ids{1}, lagging: ids{2},
 			cause: "broker 1 is cordoned in Kafka and the replica on broker 2 is not in sync",
 		},
 	} {
