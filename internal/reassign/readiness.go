@@ -59,12 +59,13 @@ func (w *followerWait) update(h handover, offsets map[kafkaapi.Replica]kafkaapi.
 	} else if w.learningSince.IsZero() {
 		w.learningSince = now
 	}
+	isLearning := !w.learningSince.IsZero() && now.Sub(w.learningSince) < learningTime
 
 	if !w.isReady() {
 		w.updated = now
 	}
 	switch {
-	case !w.isNeeded() || isLevel && now.Sub(w.learningSince) >= learningTime:
+	case !w.isNeeded() || isLevel && !isLearning:
 		w.behindSince, w.isAnnounced = time.Time{}, false
 	case w.isReady():
 		w.behindSince, w.updated = start, now
@@ -85,13 +86,13 @@ func (w *followerWait) fix(h handover, offsets map[kafkaapi.Replica]kafkaapi.Tie
 	}
 }
 
-var errLearning = errors.New("it shows no tiered offset, and the leader's Kafka is too old to show one, so it gets one minute")
+var errLearning = errors.New("the leader's Kafka is older than 3.9, so the provider waits up to one minute for that broker to report a segment")
 
 // reason says why the follower on a broker is not ready.
 func (w *followerWait) reason(broker int32, timeout time.Duration) *FollowerError {
 	reason := &FollowerError{broker: broker, failure: w.own.Err}
 	if !w.learningSince.IsZero() {
-		reason.failure = errLearning // that minute ends by itself, so a shorter timeout fails nothing
+		reason.failure = errLearning // this wait ends by itself, so the timeout does not apply
 	} else if w.updated.Sub(w.behindSince) >= timeout {
 		reason.timeout = timeout
 	}
@@ -99,7 +100,7 @@ func (w *followerWait) reason(broker int32, timeout time.Duration) *FollowerErro
 }
 
 // FollowerError is the reason why a follower has not got a partition. Like that of ObstacleError, its text ends with
-// the remedy and no full stop, so it hides the remedy of no other error.
+// the remedy and no full stop. A method Remedy would replace the remedy of the other partitions in a message.
 type FollowerError struct {
 	broker int32
 	// failure is why the follower cannot be compared with the other replicas.
@@ -134,7 +135,10 @@ func (e *FollowerError) Error() string {
 		return text
 	case e.failure != nil:
 		return fmt.Sprintf("%s. Check that broker %d is running and answers", text, e.broker)
+	case e.timeout > 0:
+		text += ". Look"
+	default:
+		text += ". If it stays behind for more than a minute, look"
 	}
-	return fmt.Sprintf(`%s. If it stays behind for more than a minute, look for errors of tiered storage in the server.log of broker %d, `+
-		`and see the guide "Tiered storage"`, text, e.broker)
+	return fmt.Sprintf(`%s for errors of tiered storage in the server.log of broker %d, and see the guide "Tiered storage"`, text, e.broker)
 }

@@ -89,7 +89,7 @@ func (j *activeJob) close(held throttle.Rates, warnings []string) {
 	lists := map[stage]*[]int32{waiting: &o.Waiting, inFlight: &o.InFlight, finished: &o.Done, restored: &o.Restored}
 	for _, t := range j.tasks {
 		if reason := t.hold.reason; t.stage == waiting && reason != nil && !errors.Is(reason, errUnanswered) {
-			t.stage, t.rejection = rejected, reason // the next apply would not move it either
+			t.stage, t.rejection = rejected, reason // the error then says what it has waited for
 		}
 		if list := lists[t.stage]; list != nil {
 			*list = append(*list, t.Partition)

@@ -25,7 +25,8 @@ func (l Loss) mayExceedUnseen(records Records) (Reason, bool) {
 
 	var largest Partition
 	for _, c := range l.causes {
-		if c.reach.by != bySize || len(c.partitions) > 0 || l.hasStoppedCopiesWith(c, records) {
+		isMove := len(c.partitions) > 0
+		if c.reach.by != bySize || isMove || l.hasStoppedCopiesWith(c, records) {
 			continue
 		}
 		if c.reach.isSizeLocal && c.hasRecords(records) {

@@ -39,7 +39,8 @@ func TieredMove(topic string, records Records, moves []Move) []Finding {
 		"It can then overestimate the size of its partition, and delete the oldest records (KAFKA-20732). "
 	if moves[0].OfBalance {
 		harm += fmt.Sprintf("The balance cannot keep a present replica first during the copy of %s. ", causesOf(moves)) +
-			"If you can, end the demotion, remove cordoned.log.dirs, or wait until the replica is in sync. " +
+			"If you can, remove such a cause: end the demotion, wait until the replica is in sync, " +
+			"or remove cordoned.log.dirs in an apply of its own with -target. " +
 			`Otherwise add the topic to keep, and move it as the guide "Tiered storage" says.`
 	} else {
 		harm += `To avoid that, keep a present replica first in each list, and change the order in a later apply. The guide "Tiered storage" has the steps.`

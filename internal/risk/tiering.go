@@ -61,8 +61,8 @@ func (l Loss) lineOfStoppedCopies() string {
 		"No size then limits the topic on the brokers' disks."
 }
 
-// hasStoppedCopiesWith reports whether the edits of a cause also stop the plan for limitWithStoppedCopies. That stop
-// does not count if it needs further edits, because in another order the plan would not know them yet.
+// hasStoppedCopiesWith reports whether the edits of a cause also stop the plan for limitWithStoppedCopies. It ignores
+// such a stop for other edits, because the plan knows those only in some orders of the resources.
 func (l Loss) hasStoppedCopiesWith(c cause, records Records) bool {
 	return slices.ContainsFunc(l.causes, func(other cause) bool {
 		return other.reach.byStoppedCopies && other.requests == c.requests && other.hasRecords(records)
