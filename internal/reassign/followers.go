@@ -146,7 +146,7 @@ func replicasToAsk(handovers []handover, waits map[kafkaapi.Replica]followerWait
 		}
 
 		asked[h.follower] = true
-		if !w.isFixed {
+		if w.needsOthers() {
 			for _, r := range h.inSync {
 				asked[r] = true
 			}

@@ -39,10 +39,16 @@ func (w *followerWait) isNeeded() bool { return w.isLimited && !w.hasNoUploads &
 
 func (w *followerWait) isReady() bool { return w.behindSince.IsZero() }
 
+// needsOthers reports whether the replicas in sync have to be asked. While the follower does not answer, only a leader can
+// show that there are no uploads, and that may be a later one.
+func (w *followerWait) needsOthers() bool {
+	return !w.isFixed || w.wanted < 0 && w.own.Err != nil && !w.isReady()
+}
+
 // update applies a reading that began at start.
 func (w *followerWait) update(h handover, offsets map[kafkaapi.Replica]kafkaapi.TieredOffset, start time.Time, timeout time.Duration) {
 	now := time.Now()
-	if !w.isFixed {
+	if w.needsOthers() {
 		w.fix(h, offsets)
 	}
 

@@ -82,6 +82,18 @@ func TestWhenAFollowerMayLead(t *testing.T) {
 	}
 }
 
+func TestNextLeaderShowsThatNothingIsUploaded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTiered(1, 1, 2, 3)
+		c.behindUntil(3, never)
+		c.partitions["orders"].OfflineReplicas = []int32{1, 2}
+		c.later(renewal, func() { c.partitions["orders"].Leader = 3 })
+
+		_, _ = c.executor().Run(t.Context(), c.job("orders", 2, 1, 3))
+		expectAt(t, c.moved, "orders", renewal)
+	})
+}
+
 func TestMinuteOfAFollowerBeginsWhenItAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTiered(1, 1, 2)
