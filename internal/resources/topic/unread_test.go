@@ -133,5 +133,6 @@ func TestSizesIncludeTieredStorage(t *testing.T) {
 	defer u.Requests.Intercept(imitateTiering)()
 	destroy().Expect(t, "up to 40 records (about", " KiB)")
 	limit("1000").Stop(t, "data_loss:"+u.name).Expect(t, "The limit includes tiered storage")
-	limit("100000").None(t)
+	limit("100000").Stop(t, "unread_data_loss:"+u.name).Expect(t, "Kafka does not report their size")
+	limit("1000000").None(t)
 }
